@@ -92,7 +92,7 @@ too little for a pass, as when nothing checked them or a coverage property was n
 	f.IntVar(&h.runs, "runs", hunt.PlainRuns, fmt.Sprintf("number of seeds to run, starting at 1; with --swarm the default is %d, or up to %d if the runs are short", hunt.SwarmRuns, hunt.MostSwarmRuns))
 	f.BoolVar(&h.swarm, "swarm", false, "also sample each run's settings, guided by earlier runs (default for a starter, or if the scenario has a swarm section)")
 	f.BoolVar(&h.blind, "unguided", false, "with --swarm: do not use earlier runs for guidance, so that every seed is independent")
-	f.IntVar(&h.shrink, "shrink", hunt.ShrinkRuns, "maximum number of runs to spend on minimizing; a long run counts as several")
+	f.IntVar(&h.shrink, "shrink", hunt.ShrinkRuns, "maximum number of runs for each pass of minimizing; below the default, faults are only removed")
 	f.IntVar(&h.reruns, "reruns", search.DefaultReruns, "maximum number of fresh seeds for each of the two rates that a repro records to confirm a fix; a rare failure of a protocol gets more runs, in proportion")
 	f.StringVar(&h.known, "known", "", "file of known failures, which are counted but neither fail nor stop the hunt")
 	f.StringVar(&h.writeKnown, "write-known", "", "add the failures to this file of known failures; implies --keep-going")

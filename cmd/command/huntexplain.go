@@ -31,8 +31,9 @@ type explained struct {
 	groups  groups
 	known   string // see driver.Explained.Known
 
-	alsoFound hunt.AlsoFound
-	isUnsaved bool // the files could not be written
+	alsoFound    hunt.AlsoFound
+	isUnsaved    bool // the files could not be written
+	owesEvidence bool // the summary was printed before the runs that measure the rate, which may provide evidence
 }
 
 // explain groups and explains the failures of a hunt. repro is the file name under which the caller will save the first. An
@@ -69,6 +70,7 @@ func (c *command) explain(ctx context.Context, found *hunt.Hunted, f hunting, re
 			c.Stage("")
 			found.IsTimed = f.budget > 0
 			f.story.Do(func() { c.firstFailure(found, found.Summary(e.shrunk, nil), e) })
+			e.owesEvidence = e.shrunk.Evidence() == ""
 		}
 		return nil
 	}

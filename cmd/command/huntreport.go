@@ -80,6 +80,9 @@ func (c *command) firstFailure(d *hunt.Hunted, s *hunt.Summary, e explained) {
 
 // nextSteps prints how to replay and open the first failure, and the further failures that explaining it has found.
 func (c *command) nextSteps(d *hunt.Hunted, e explained) {
+	if e.owesEvidence {
+		fmt.Fprint(c.Out, e.shrunk.Evidence())
+	}
 	var summary search.Summary
 	if e.shrunk != nil {
 		summary.Next = []string{e.rarity, "replay: " + e.replay, everyStep(d.Scenario, e.replay)}

@@ -217,6 +217,9 @@ func (s *Shrunk) unlisted() (lines []string) {
 	return lines
 }
 
+// Evidence says what the failing runs have in common. It is "" if that is not known yet, or if they have nothing in common.
+func (s *Shrunk) Evidence() string { return timeline.Wrap(search.EvidenceText(s.evidence())) }
+
 func (s *Shrunk) evidence() []search.Clue {
 	if s.rest == nil {
 		return nil
@@ -233,17 +236,16 @@ func (s *Shrunk) Story() string {
 		seed = s.rest.seed
 	}
 	claim := fmt.Sprintf("%s, seed %d: ", p.Scenario.Name, seed)
-	evidence := search.EvidenceText(s.evidence())
 	if s.hasSteps() {
 		claim = timeline.Wrap(claim + claimOf(verdictOf(s.Outcome, s.Check)))
-		return claim + s.MinimizedBriefly() + timeline.Wrap(evidence)
+		return claim + s.MinimizedBriefly() + s.Evidence()
 	}
 	for _, v := range s.Outcome.Verdicts {
 		if scenario.Failed(v.Verdict) {
 			claim += claimOf(v)
 		}
 	}
-	return search.Summary{Failure: claim, Evidence: evidence, Minimized: s.MinimizedBriefly()}.String()
+	return search.Summary{Failure: claim, Evidence: search.EvidenceText(s.evidence()), Minimized: s.MinimizedBriefly()}.String()
 }
 
 func claimOf(v result.Verdict) string {

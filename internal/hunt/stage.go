@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"cmp"
 	"context"
 	"errors"
 
@@ -23,7 +24,7 @@ func (r runner) minimize(ctx context.Context, s *search.Search, first search.Run
 		return m.Keeps(m.ExtentOf(run.Outcome.Faults, run.Outcome.End), original)
 	}
 	stage := restage.Stage{Search: s, Screen: screen{editing{r}}, Model: modelOf, Setup: setupCost}
-	stage.IsBrief = l.Budget > 0 && l.Budget < ShrinkRuns
+	stage.Effort = uint64(cmp.Or(l.Budget, ShrinkRuns) / ShrinkRuns)
 	return stage.Minimize(ctx, first.Trial, symptom, l)
 }
 

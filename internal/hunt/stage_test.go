@@ -78,7 +78,8 @@ func (l limitedFaults) scenario(t *testing.T) *scenario.Scenario {
 }
 
 // requireKept checks the faults of a run.
-func (l limitedFaults) requireKept(t *testing.T, o *scenario.Outcome) {
+func (l limitedFaults) requireKept(t *testing.T, o *scenario.Outcome, isSwarm bool) {
+	mayOutlast := l.losses || isSwarm // losses may add up to a partition of any length, and the adversary chooses its own lengths
 	outages := watchdog.Outages(o.Plan.Happened(), o.Result.Now)
 	for _, outage := range outages {
 		length := outage.To.Sub(outage.From)
@@ -93,8 +94,10 @@ func (l limitedFaults) requireKept(t *testing.T, o *scenario.Outcome) {
 			require.LessOrEqual(t, length, longestDown, fault)
 		case sim.Cut:
 			require.True(t, l.partitions, fault)
+			require.True(t, length <= longestDown || mayOutlast, fault)
 		case sim.Block:
 			require.True(t, l.losses || l.partitions, fault)
+			require.True(t, length <= longestDown || mayOutlast, fault)
 		case sim.Hold:
 			require.True(t, l.delays, fault)
 			require.LessOrEqual(t, length, longestDelay, fault)
@@ -122,7 +125,7 @@ func TestMinimizedRunsKeepToTheirScenarios(t *testing.T) {
 			require.NotEmpty(t, d.Failures)
 			shrunk, err := Shrinker{}.Shrink(d)
 			require.NoError(t, err)
-			limits.requireKept(t, shrunk.Outcome)
+			limits.requireKept(t, shrunk.Outcome, i%2 == 0)
 		})
 	}
 }

@@ -32,7 +32,8 @@ func runOnce(t testing.TB, call *harness.Call, cfg sim.Config, o HuntOptions, r 
 		return err
 	}
 	executor := hunterWithoutPilots(cfg, o)
-	h := &hunt{swarm: newSwarm(t, executor, r, shared), hunter: executor}
+	shared.hunter = executor
+	h := &hunt{swarm: newSwarm(t, executor, r, shared)}
 	h.properties = cfg.Properties
 	c, err := h.readRepro(r.Repro)
 	if c == nil {

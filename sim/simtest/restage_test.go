@@ -12,6 +12,7 @@ import (
 	"lightcone/internal/search"
 	"lightcone/internal/search/driver"
 	"lightcone/internal/search/harness"
+	"lightcone/internal/search/harness/supervise"
 	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
 	"lightcone/internal/testkit/watchdog"
@@ -20,7 +21,10 @@ import (
 
 // MinimizedFailure hunts until the first failure, and returns it after minimizing.
 func MinimizedFailure(t *testing.T, cfg sim.Config, o HuntOptions) *search.Minimized {
-	h, err := newHunt(&fakeT{name: "TestHunt"}, cfg, o, harness.Request{})
+	fake := &fakeT{name: "TestHunt"}
+	supervisor := supervise.Start(fake)
+	defer supervisor.Finish()
+	h, err := newSupervisedHunt(supervisor, fake, cfg, o, harness.Request{})
 	require.NoError(t, err)
 	_, _, err = h.runSeeds(t.Context(), 1)
 	require.NoError(t, err)

@@ -92,6 +92,7 @@ func (r *reader) withoutFaults() *adversary.Model {
 	}
 	if b := r.Budget; b != nil {
 		m.MaxDown = b.F
+		scope.CountsCuts = LimitsFaulty(r.Scenario) && b.Of != "stopped"
 		scope.Settle = time.Duration(b.Settle)
 		scope.From = sim.Time(b.From)
 		if b.Healed != nil {
@@ -152,6 +153,7 @@ func (r *reader) losses() {
 	if r.loses() && r.Network.Timing == nil {
 		r.Model.ReliableLinks = false
 		r.Model.Scope.Blocks = true
+		r.Model.Scope.LongestCut = adversary.Unbounded // any series of messages may be lost
 		r.Model.Scope.ClientLinks = true
 	}
 }
@@ -159,14 +161,17 @@ func (r *reader) losses() {
 func (r *reader) order() { r.Model.FIFOLinks = r.Network.FIFO }
 
 func (r *reader) partitions() {
-	isCounted := LimitsFaulty(r.Scenario) && r.Budget.Of != "stopped" // the adversary may cut off any number of nodes
+	scope := r.Model.Scope
 	outlastsStability := r.assumed.Stabilizes && r.isTimely()
-	if isCounted || outlastsStability || r.Network.Timing != nil || r.replace(isRandomPartition) == nil {
+	if scope.CountsCuts || outlastsStability || r.Network.Timing != nil { // the adversary may cut off any number of nodes
 		return
 	}
-	r.Model.ReliableLinks = false
-	r.Model.Scope.Blocks = true
-	r.Model.Scope.Cuts = true
+	for _, f := range r.replace(isRandomPartition) {
+		r.Model.ReliableLinks = false
+		scope.Blocks = true
+		scope.Cuts = true
+		scope.LongestCut = max(scope.LongestCut, longest(f.Down.Dist))
+	}
 }
 
 // The faults that take a node down.

@@ -54,7 +54,7 @@ func (p *Profile) newBurst(r *sim.Rand) (b hunted.Burst, fits bool) {
 	if scope := p.model.Scope; scope != nil {
 		b.At = max(b.At, scope.From)
 	}
-	usualLength := min(float64(p.longest)*float64(p.eventGap), float64(longestTimer)) // of a busy protocol, it is less than that below
+	usualLength := min(float64(p.longest)*float64(p.eventGap), float64(LongestTimer)) // of a busy protocol, it is less than that below
 	silence := min(durationBetween(r, 2*p.Long, 12*p.Long), time.Duration(usualLength))
 	b.Until = b.At.Add(silence)
 	endsInTime := p.until == 0 || b.Until.Add(silence) <= p.until

@@ -41,19 +41,29 @@ func (m *Model) MayInject(a sim.Action) bool {
 // Extent measures the faults of a run.
 type Extent struct {
 	first, last sim.Time // the start of the first outage that can end, and the end of the last
-	// These are the longest. Holds that overlap count as one, since one may catch what another releases.
-	hold, outage, pause time.Duration
-	down                int // the most servers that are down, paused or otherwise faulty at once
-	crashed             int // the servers that crash
+	// These are the longest. Holds that overlap count as one, since one may catch what another releases, and so do partitions.
+	hold, cut, outage, pause time.Duration
+	// These are the numbers of servers beyond the model's limits, which differ with the settings of a run.
+	down    int // that are down, paused or otherwise faulty at once
+	crashed int
 }
 
 // A span is the time of an outage.
 type span struct{ from, to sim.Time }
 
+// extend adds a span that starts no earlier to a series of overlapping ones, or begins a new series. It returns the series' length.
+func (series *span) extend(s span) time.Duration {
+	if s.from >= series.to {
+		series.from = s.from
+	}
+	series.to = max(series.to, s.to)
+	return series.to.Sub(series.from)
+}
+
 // ExtentOf measures the faults of a run that ends at some time. The model must have a scope.
 func (m *Model) ExtentOf(faults sim.Schedule, end sim.Time) Extent {
 	x := Extent{first: sim.Never}
-	var holds span
+	var holds, cuts span
 	var crashed []sim.NodeID
 	busy := make([][]span, m.Servers)
 	for _, outage := range shrink.Outages(faults) {
@@ -71,11 +81,9 @@ func (m *Model) ExtentOf(faults sim.Schedule, end sim.Time) Extent {
 		hitsServer := hitsNode && id >= 0 && int(id) < m.Servers
 		switch fault.(type) {
 		case sim.Hold:
-			if s.from >= holds.to {
-				holds.from = s.from
-			}
-			holds.to = max(holds.to, s.to)
-			x.hold = max(x.hold, holds.to.Sub(holds.from))
+			x.hold = max(x.hold, holds.extend(s))
+		case sim.Cut, sim.Block:
+			x.cut = max(x.cut, cuts.extend(s))
 		case sim.Pause:
 			x.pause = max(x.pause, s.to.Sub(s.from))
 		case sim.Crash, sim.CrashDuring:
@@ -84,15 +92,37 @@ func (m *Model) ExtentOf(faults sim.Schedule, end sim.Time) Extent {
 				crashed = append(crashed, id)
 			}
 		}
-		if hitsServer {
+		for _, id := range m.faultyBy(fault) {
 			busy[id] = append(busy[id], span{s.from, s.to.Add(m.Scope.Settle)})
 		}
 	}
-	x.crashed = len(crashed)
+	if m.CrashesAreFaulty {
+		x.crashed = max(len(crashed)-m.MaxFaulty, 0)
+	}
 	if m.MaxDown > 0 {
-		x.down = mostAtOnce(busy)
+		x.down = max(mostAtOnce(busy)-m.MaxDown, 0)
 	}
 	return x
+}
+
+// faultyBy returns the servers that count toward MaxDown while a fault lasts.
+func (m *Model) faultyBy(fault sim.Action) []sim.NodeID {
+	servers := func(ids ...sim.NodeID) []sim.NodeID {
+		return slices.DeleteFunc(slices.Clone(ids), func(id sim.NodeID) bool { return id < 0 || int(id) >= m.Servers })
+	}
+	if id, hitsNode := sim.Subject(fault); hitsNode {
+		return servers(id)
+	}
+	cut, isCut := fault.(sim.Cut)
+	if !isCut || !m.Scope.CountsCuts {
+		return nil
+	}
+	from := servers(cut.From...)
+	to := servers(cut.To...)
+	if len(to) < len(from) {
+		return to
+	}
+	return from
 }
 
 // mostAtOnce returns the most nodes that are within one of their spans at the same time.
@@ -120,8 +150,9 @@ func (m *Model) Keeps(x, original Extent) bool {
 	return x.first >= min(scope.From, original.first) &&
 		x.last <= max(cmp.Or(scope.Until, sim.Never), original.last) &&
 		x.hold <= max(scope.LongestHold, original.hold) &&
+		x.cut <= max(scope.LongestCut, original.cut) &&
 		x.outage <= max(longestOutage, original.outage) &&
 		(x.pause <= original.pause || m.Also.Has(Pauses)) &&
-		x.down <= max(m.MaxDown, original.down) &&
-		(x.crashed <= max(m.MaxFaulty, original.crashed) || !m.CrashesAreFaulty)
+		x.down <= original.down &&
+		x.crashed <= original.crashed
 }

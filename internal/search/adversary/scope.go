@@ -19,6 +19,7 @@ type Scope struct {
 
 	LongestHold   time.Duration // how long a message may be held; 0 means not at all
 	LongestOutage time.Duration // how long a node may be down before its restart; 0 means no limit
+	LongestCut    time.Duration // how long minimizing may make a partition or a block; 0 means no longer than it was
 	LongestJump   time.Duration // how far a clock may jump, unless Model.BoundedClocks is set
 
 	Clients int          // how many of the first clients the adversary knows of
@@ -26,6 +27,8 @@ type Scope struct {
 
 	Latency time.Duration // of a usual message
 	Write   time.Duration // how long a usual write takes
+
+	CountsCuts bool // the smaller side of a partition counts toward Model.MaxDown
 
 	Settle time.Duration // how long a node still counts toward Model.MaxDown after its restart
 	From   sim.Time      // when the attack begins

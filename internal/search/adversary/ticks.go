@@ -78,7 +78,7 @@ func (p *Profile) learnTicks(cfg sim.Config, magnitudes []magnitude) timeScale {
 
 // long returns the time that most reactions take, but at least the usual gap between sends.
 func (s *silences) long() time.Duration {
-	return min(max(quantile(s.gaps, 0.5), quantile(s.reactions, 0.75)), longestTimer)
+	return min(max(quantile(s.gaps, 0.5), quantile(s.reactions, 0.75)), LongestTimer)
 }
 
 // addRun runs one seed twice, and cuts all links in one of the two worlds. Whatever only that world does is a reaction to

@@ -131,8 +131,11 @@ func (d *Driver) Step(format string, args ...any) {
 	d.Progress.Set("%s: %s", d.Name, fmt.Sprintf(format, args...))
 }
 
-// minimizingShare is the share of a finding's time that goes to minimizing. Without rates, its repro could confirm no fix.
-const minimizingShare = 0.6
+// These are the shares of a finding's remaining time that go to its first steps. Without rates, its repro could confirm no fix.
+const (
+	minimizingShare  = 0.6
+	summarizingShare = 0.5
+)
 
 // Examine minimizes, measures and reports one finding.
 func (d *Driver) Examine(ctx context.Context, f *Finding) {
@@ -144,7 +147,9 @@ func (d *Driver) reduce(ctx context.Context, f *Finding) {
 	minimizing, cancel := search.Share(ctx, minimizingShare)
 	defer cancel()
 	d.try(minimizing, f, minimizingStep, d.Minimize)
-	d.try(ctx, f, explainingStep, d.Summarize)
+	summarizing, cancel := search.Share(ctx, summarizingShare)
+	defer cancel()
+	d.try(summarizing, f, explainingStep, d.Summarize)
 	d.try(ctx, f, measuringStep, d.Measure)
 }
 

@@ -21,14 +21,15 @@ func (ref *reference) afresh(t search.Trial, r *sim.Rand) search.Trial {
 	return t
 }
 
-// playing returns the candidate that plays a script with the settings of a trial.
-func (ref *reference) playing(t search.Trial, s *script, r *sim.Rand) candidate {
-	t = ref.afresh(t, r)
+// playing returns the candidate that plays a script with some settings.
+func (ref *reference) playing(with setup, s *script, r *sim.Rand) candidate {
+	s = resizing{from: ref.model.Servers, to: with.model.Servers}.script(s)
+	t := ref.afresh(with.trial, r)
 	t.Until = ref.shortest.Add(time.Duration(len(s.lines)+1) * 4 * ref.timeout)
-	if scope := ref.model.Scope; scope != nil {
+	if scope := with.model.Scope; scope != nil {
 		t.Until += scope.From
 	}
-	return candidate{trial: t, script: s}
+	return candidate{trial: t, script: s, model: with.model}
 }
 
 // invent returns a short script. As in swarm testing, most of its lines share one cue, one move and one way to end.
@@ -105,8 +106,7 @@ func (ref *reference) vary(r *sim.Rand) candidate {
 	i := r.IntN(len(s.lines))
 	switch l := &s.lines[i]; {
 	case len(ref.simpler) > 0 && r.Bool(0.4):
-		t := pick(r, ref.simpler)
-		c := ref.playing(t, s, r)
+		c := ref.playing(pick(r, ref.simpler), s, r)
 		c.isSimpler = true
 		return c
 	case len(s.lines) > 1 && r.Bool(0.4):
@@ -115,7 +115,7 @@ func (ref *reference) vary(r *sim.Rand) candidate {
 		l.wait = r.Duration(0, l.wait)
 		l.lasts = r.Duration(l.lasts/2, l.lasts)
 	}
-	return ref.playing(ref.Trial, s, r)
+	return ref.playing(ref.own(), s, r)
 }
 
 // between returns a duration whose logarithm is roughly uniform. It uses integers, so that all platforms agree.

@@ -19,8 +19,8 @@ type Stage struct {
 	Model func(search.Trial) *adversary.Model
 	// Setup is the cost of starting a run, in events.
 	Setup uint64
-	// IsBrief turns restaging off, for a caller that has little time.
-	IsBrief bool
+	// Effort multiplies the work of restaging. 0 turns it off, for a caller that has little time.
+	Effort uint64
 }
 
 // The work, in events.
@@ -69,7 +69,7 @@ func (s Stage) canRestage(run search.Run, symptom string, l search.Limits) bool 
 	})
 	traits := s.System.Traits(run.Trial)
 	isFree := traits.Reseed && traits.Shorten && traits.Timing == search.Free
-	return isSafety && isFree && !s.IsBrief && !l.IsRough
+	return isSafety && isFree && s.Effort > 0 && !l.IsRough
 }
 
 // minimize alternates restaging with search.Minimize, which is better at all that needs no new run. If the context ends, it
@@ -82,7 +82,8 @@ func (r *restager) minimize() (*search.Minimized, error) {
 			r.best = r.first
 		}
 	}
-	left := mostEvents - min(r.events, mostEvents)
+	most := r.Effort * mostEvents
+	left := most - min(r.events, most)
 	limits := r.limits
 	limits.IsRough = true
 	if r.best.Outcome != r.first.Outcome { // the guess is a variant of the first run, and may be larger by now
@@ -101,7 +102,7 @@ func (r *restager) minimize() (*search.Minimized, error) {
 	default:
 		limits.IsRough = false
 		limits.Guess = nil
-		limits.Events = lastEvents
+		limits.Events = r.Effort * lastEvents
 		last = r.shrink(limits)
 	}
 

@@ -25,9 +25,17 @@ type reference struct {
 	habits                []habit
 	moves                 []sim.Action
 
-	winner  *script        // see restager
-	simpler []search.Trial // the best run with one simpler setting each; set only with a winner
+	winner  *script // see restager
+	simpler []setup // the best run with one simpler setting each; set only with a winner
 }
+
+// A setup is a trial with the faults that its settings allow.
+type setup struct {
+	trial search.Trial
+	model *adversary.Model
+}
+
+func (ref *reference) own() setup { return setup{ref.Trial, ref.model} }
 
 // An item is one thing that a summary counts: an outage, or a message fault.
 type item struct {
@@ -55,7 +63,9 @@ type habit struct {
 // watch repeats a run, and returns it as a reference. It returns nil after an error.
 func (r *restager) watch(run search.Run) *reference {
 	traits := r.System.Traits(run.Trial)
-	ref := &reference{Run: run, model: r.Model(run.Trial), shortest: traits.Shortest, longest: traits.Longest, winner: r.winner}
+	ref := &reference{Run: run, model: r.Model(run.Trial), shortest: traits.Shortest, longest: traits.Longest}
+	r.resize(ref.model.Servers)
+	ref.winner = r.winner
 	w := &watcher{servers: ref.model.Servers}
 	t := run.Trial
 	t.Director = w
@@ -73,7 +83,9 @@ func (r *restager) watch(run search.Run) *reference {
 	ref.moves = r.moves
 	if settings := run.Trial.Settings; r.winner != nil && settings != nil && faultsOf(run) <= FewFaults {
 		for i := range settings.Count() {
-			ref.simpler = append(ref.simpler, settings.Simpler(run.Trial, i)...)
+			for _, t := range settings.Simpler(run.Trial, i) {
+				ref.simpler = append(ref.simpler, setup{t, r.Model(t)})
+			}
 		}
 		r.events += uint64(len(ref.simpler)) * r.Setup
 	}
@@ -231,10 +243,10 @@ func (ref *reference) candidate(r *sim.Rand) candidate {
 	switch {
 	case len(ref.items) == 0:
 		return candidate{trial: ref.afresh(ref.Trial, r)}
-	case ref.winner != nil && r.Bool(0.5):
+	case ref.winner != nil && len(ref.winner.lines) > 0 && r.Bool(0.5):
 		return ref.vary(r)
 	case len(ref.moves) > 0 && r.Bool(shareOfNew):
-		return ref.playing(ref.Trial, ref.invent(r), r)
+		return ref.playing(ref.own(), ref.invent(r), r)
 	}
 	return candidate{trial: ref.edit(r)}
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"lightcone/internal/search"
+	"lightcone/internal/search/adversary"
 	"lightcone/internal/search/pool"
 	"lightcone/sim"
 )
@@ -25,6 +26,7 @@ type restager struct {
 
 	moves      []sim.Action // the faults that new scripts use; they outlast the runs that had them
 	winner     *script      // the last script whose run has become the best, or nil
+	servers    int          // the number of servers that those two are for
 	candidates int          // so far; each has its own random stream
 
 	runs   int
@@ -37,9 +39,10 @@ const forRestage = 0x68
 
 // A candidate is a run that may replace the best.
 type candidate struct {
-	trial     search.Trial // after the run of a script, it has the faults that the script has applied
-	script    *script      // nil for an edit
-	isSimpler bool         // its settings are simpler than those of the best run
+	trial     search.Trial     // after the run of a script, it has the faults that the script has applied
+	script    *script          // nil for an edit
+	model     *adversary.Model // for the script
+	isSimpler bool             // its settings are simpler than those of the best run
 
 	fails  bool
 	events uint64
@@ -72,7 +75,7 @@ func (r *restager) search(events uint64, isSmallEnough func() bool) {
 	last := r.events + events
 	improved := r.events
 	isDone := func() bool {
-		return r.err != nil || r.events >= last || r.events-improved >= r.patience() || isSmallEnough()
+		return r.err != nil || r.events >= last || r.events-improved >= r.Effort*r.patience() || isSmallEnough()
 	}
 	progress := r.best // small gains add up
 	r.current = r.best
@@ -105,6 +108,14 @@ func (r *restager) search(events uint64, isSmallEnough func() bool) {
 	}
 }
 
+// resize adapts the moves and the winning script to a number of servers, which simpler settings may have changed.
+func (r *restager) resize(servers int) {
+	z := resizing{from: r.servers, to: servers}
+	r.servers = servers
+	r.moves = z.faults(r.moves)
+	r.winner = z.script(r.winner)
+}
+
 func (r *restager) count(events uint64) {
 	r.runs++
 	r.events += events + r.Setup
@@ -125,7 +136,7 @@ func (r *restager) try(ref *reference, i int) candidate {
 	t.MaxEvents = ref.room()
 	var played *performance
 	if c.script != nil {
-		played = newPerformance(c.script, ref.model)
+		played = newPerformance(c.script, c.model)
 		t.Director = played
 	}
 	o, err := r.Screen.Run(r.ctx, t)
@@ -154,7 +165,10 @@ func (r *restager) consider(c candidate) bool {
 		return false
 	}
 	r.current = run
-	r.winner = cmp.Or(c.script, r.winner)
+	if c.script != nil {
+		r.resize(c.model.Servers)
+		r.winner = c.script
+	}
 	if c.isSimpler || isWithin(run, r.best, events-1) {
 		r.best = run
 		if r.limits.Progress != nil {

@@ -3,6 +3,7 @@ package restage
 import (
 	"time"
 
+	"lightcone/internal/search/adversary"
 	"lightcone/sim"
 )
 
@@ -55,8 +56,8 @@ func (w *watcher) Fire(_ sim.View, e *sim.Event) sim.Action {
 	}
 	switch e.Kind {
 	case sim.TimerSet:
-		if int(e.Node) < w.servers {
-			w.timers = append(w.timers, e.At.Sub(e.Time))
+		if length := e.At.Sub(e.Time); int(e.Node) < w.servers && length <= adversary.LongestTimer {
+			w.timers = append(w.timers, length)
 		}
 	case sim.Send:
 		w.messages[e.Name()] = &message{kind: given.label, previous: w.lastSent[given], sent: e.Time}
