@@ -28,7 +28,7 @@ func ExampleLinearizable() {
 	report.Witness.WriteText(os.Stdout)
 	// Output:
 	// violated
-	// c4 read x = "a" at 50ms..60ms, but c3 had already read "b" by 40ms. "b" is the newer value: c3 read it at 30ms..40ms, after c1 had finished writing "a" at 10ms. c4 missed c2's write of "b", begun at 20ms
+	// c4 read x = "a" at 50ms..60ms, but c3 had already read "b" by 40ms. "b" is the newer value: c3 read it at 30ms..40ms, after c1 had finished writing "a" at 10ms
 	// c1 wrote x = "a", 0s..10ms
 	// c2 wrote x = "b", 20ms..100ms
 	// c3 read x: "b", 30ms..40ms

@@ -47,6 +47,10 @@ func Linearizable(h History, o Options) Report {
 		r.Verdict = Violated
 		r.Witness = j.witness(found, h)
 		r.Detail = fmt.Sprintf("%s: %s", some(p.keys, accused, len(violated)), brief(r.Witness.Story[0]))
+		// The first line identifies the failure of a test, so a change to it would outdate the files of known failures.
+		if r.Witness.missed != "" {
+			r.Detail += "\n" + brief(r.Witness.missed)
+		}
 	case len(undecided) > 0:
 		r.Detail = fmt.Sprintf("%s: undecided within %d steps each", some(p.keys, undecided[0], len(undecided)), j.budget)
 	case !exact && !j.holds(untieAll(h)):
@@ -204,10 +208,11 @@ func (j *checker) latest(ops []int32) sim.Time {
 // were adjusted to break ties.
 func (j *checker) witness(e evidence, h History) *Witness {
 	w := &Witness{Ops: h.pick(e.ops)}
-	says := describeViolation(j.h.pick(e.ops), w.Ops, h)
+	says, missed := describeViolation(j.h.pick(e.ops), w.Ops, h)
 	if e.list != nil {
 		e.list.told = h
 		_, says = e.list.decide()
+		missed = ""
 	}
 	if i := slices.IndexFunc(e.ops, func(i int32) bool { return j.h[i].Return == e.by }); says == noOrder && i >= 0 {
 		o := &w.Ops[i]
@@ -215,10 +220,12 @@ func (j *checker) witness(e evidence, h History) *Witness {
 	}
 	if e.since > beginning {
 		says = "for any initial value, no order of these operations within their times explains what they returned"
+		missed = ""
 	}
 	if e.vain > 0 {
 		says += fmt.Sprintf(", nor %s %s without reply", verb(e.vain, "does", "do"), prose.Count(e.vain, "other write"))
 	}
+	w.missed = missed
 	w.Story = append([]string{says}, describeOps(w.Ops)...)
 	return w
 }

@@ -30,7 +30,7 @@ func (v Verdict) String() string {
 type Report struct {
 	Name    string // name of the check
 	Verdict Verdict
-	Detail  string   // one-line explanation
+	Detail  string   // one-line explanation; a second line may name the write that a stale read has missed
 	Witness *Witness // if Violated: the counterexample; nil if the check provides none
 	Steps   int64    // search steps used; the same on every machine
 }

@@ -21,8 +21,9 @@ type Witness struct {
 	Names  map[int]string // client names, if the history file has them; for example, c0 may be alice
 	Hosts  []string       // by client: the names that the timelines show in place of c0, c1 and so on; may be nil
 
-	byName  bool // the sentences call the clients by their Names
-	literal bool // keys and values are EDN literals, and are shown without further quotes
+	missed  string // names the write that a stale read has missed; "" if Story[0] does, or if there is none
+	byName  bool   // the sentences call the clients by their Names
+	literal bool   // keys and values are EDN literals, and are shown without further quotes
 }
 
 // who returns the client of operation i, with its name if it has one.

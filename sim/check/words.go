@@ -79,34 +79,34 @@ func when(o *Operation) string {
 const noOrder = "no order of these operations that respects real time explains their results"
 
 // describeViolation explains briefly why ops are not linearizable. untied holds the same operations with their times
-// adjusted to break ties, and whole is the full history.
-func describeViolation(untied, ops, whole History) string {
+// adjusted to break ties, and whole is the full history. missed is a further sentence for a stale read, or "".
+func describeViolation(untied, ops, whole History) (says, missed string) {
 	all := make([]int32, len(ops))
 	for i := range all {
 		all[i] = int32(i)
 	}
 	seen := map[string]int32{}
 	if len(ops) == 1 && ops[0].Op.Kind == Get && ops[0].Result.Found {
-		return describeUnwritten(&ops[0], whole)
+		return describeUnwritten(&ops[0], whole), ""
 	}
 	if l, ok := newList(ops, all); ok {
-		if bad, says := l.decide(); bad != nil {
-			return says
+		if bad, text := l.decide(); bad != nil {
+			return text, ""
 		}
 	}
 	if !isRegister(ops, all, seen) {
-		return noOrder
+		return noOrder, ""
 	}
 	switch c, _ := zones(untied, all, seen); {
 	case c.thin != noOp:
-		return describeUnwritten(&ops[c.thin], whole)
+		return describeUnwritten(&ops[c.thin], whole), ""
 	case c.early != noOp:
 		r, w := &ops[c.early], &ops[c.a.write]
-		return fmt.Sprintf("%s read %s at %s, before %s began to write it at %v", clientName(r.Client), r.Result.read(), when(r), clientName(w.Client), w.Invoke)
+		return fmt.Sprintf("%s read %s at %s, before %s began to write it at %v", clientName(r.Client), r.Result.read(), when(r), clientName(w.Client), w.Invoke), ""
 	case c.two:
 		return describeConflict(ops, &c.a, &c.b)
 	}
-	return noOrder
+	return noOrder, ""
 }
 
 // describeUnwritten describes a read of a value that was never written.
@@ -125,13 +125,13 @@ func describeUnwritten(r *Operation, whole History) string {
 }
 
 // describeConflict describes two written values, each of which must be linearized before the other. It presents the
-// initial value, or else the one read last, as the stale one.
-func describeConflict(ops History, a, b *cluster) string {
+// initial value, or else the one read last, as the stale one. missed names the newer write, if said does not.
+func describeConflict(ops History, a, b *cluster) (said, missed string) {
 	if b.write == noOp || a.write != noOp && ops.beginner(b) > ops.beginner(a) {
 		a, b = b, a
 	}
 	r := &ops[a.beginner]
-	said := fmt.Sprintf("%s %s at %s", clientName(r.Client), r.verb(), when(r))
+	said = fmt.Sprintf("%s %s at %s", clientName(r.Client), r.verb(), when(r))
 	if r.Op.Kind == Get {
 		said = fmt.Sprintf("%s read %s = %s at %s", clientName(r.Client), word(r.Op.Key), r.Result.read(), when(r))
 	}
@@ -141,14 +141,14 @@ func describeConflict(ops History, a, b *cluster) string {
 	}
 	// The text has named the newer write, unless it has only cited reads of its value.
 	if isNamed := b.ender == b.write || a.write != noOp && b.beginner == b.write; !isNamed && r.Op.Kind == Get {
-		said += missed(r, &ops[b.write])
+		missed = describeMissedWrite(r, &ops[b.write])
 	}
-	return said
+	return said, missed
 }
 
-// missed returns a sentence that names the write which a stale read has missed.
-func missed(read, write *Operation) string {
-	return fmt.Sprintf(". %s missed %s's write of %q, begun at %v", clientName(read.Client), clientName(write.Client), write.Op.Value, write.Invoke)
+// describeMissedWrite returns a sentence that names the write which a stale read has missed.
+func describeMissedWrite(read, write *Operation) string {
+	return fmt.Sprintf("%s missed %s's write of %q, begun at %v", clientName(read.Client), clientName(write.Client), write.Op.Value, write.Invoke)
 }
 
 // beginner returns the latest invocation time among the operations in c, a write and the reads of its value.
