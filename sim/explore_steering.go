@@ -153,7 +153,7 @@ func (w *World) isAlive(id NodeID, incarnation uint32) bool {
 }
 
 // diskQueue returns the queue entries of a node's writes in flight and of the messages that wait for them, in issue
-// order, except for the messages that are behindItsLink. It skips the entries that a crash has made obsolete.
+// order, except for those that advanceFollowers moves. It skips the entries that a crash has made obsolete.
 func (w *World) diskQueue(id NodeID) (keys []key) {
 	for k := range w.queued {
 		switch s := &w.pending.slots[k.slot()]; s.kind {
@@ -169,17 +169,17 @@ func (w *World) diskQueue(id NodeID) (keys []key) {
 	}
 	// Ranks count up as events are scheduled.
 	slices.SortStableFunc(keys, func(a, b key) int { return cmp.Compare(a.rank, b.rank) })
-	if w.net.fifo != nil && w.net.fifo.isSteered {
+	if w.net.fifo != nil {
 		w.advanceFollowers(keys)
 	}
 	return keys
 }
 
-// advanceFollowers moves each message that is behindItsLink ahead of the writes that its predecessor does not wait for.
-// Otherwise the message would wait for those too, which would hide a missing Env.Barrier.
+// advanceFollowers moves each message that waits only for its predecessor on a FIFO link ahead of the writes that the
+// predecessor does not wait for. Otherwise the message would wait for those too, which would hide a missing Env.Barrier.
 func (w *World) advanceFollowers(queue []key) {
 	for i, k := range queue {
-		if Time(k.time) != behindItsLink {
+		if !w.isFollower(k, queue[:i]) {
 			continue
 		}
 		to := w.pending.slots[k.slot()].to
@@ -195,4 +195,15 @@ func (w *World) advanceFollowers(queue []key) {
 		copy(queue[place+1:], queue[place:i])
 		queue[place] = k
 	}
+}
+
+// isFollower reports whether the entry k of a disk queue is a message that waits only for its predecessor on a FIFO link.
+// ahead has the entries before k.
+func (w *World) isFollower(k key, ahead []key) bool {
+	isWrite := func(k key) bool { return w.pending.slots[k.slot()].kind == slotWriteDone }
+	if w.net.fifo.isSteered || isWrite(k) {
+		return Time(k.time) == behindItsLink
+	}
+	// Without OrderSends, a follower is due with its predecessor. Any other message is due no sooner than all earlier writes.
+	return slices.ContainsFunc(ahead, func(earlier key) bool { return isWrite(earlier) && earlier.time > k.time })
 }

@@ -140,6 +140,59 @@ func TestScriptRestartsWithOrWithoutUnfinishedWrites(t *testing.T) {
 	}
 }
 
+// promiser is a process whose timers at n0 write and send in separate handlers, without a barrier. After a restart, it sends
+// itself an echo.
+type promiser struct{ bookkeeper }
+
+func (*promiser) Init(env *sim.Env) {
+	switch {
+	case env.Incarnation() > 0:
+		env.Send(env.ID(), echo{})
+	case env.ID() == 0:
+		env.After(1*time.Millisecond, "offer")
+		env.After(2*time.Millisecond, "promise")
+		env.After(3*time.Millisecond, "thank")
+		env.After(4*time.Millisecond, "save")
+	}
+}
+
+func (*promiser) Receive(env *sim.Env, _ sim.NodeID, m sim.Message) {
+	if m == (reminder{"saved"}) {
+		env.Send(1, thanks{})
+	}
+}
+
+func (*promiser) Timeout(env *sim.Env, tag any) {
+	switch tag {
+	case "offer":
+		env.Persist("offer", 1)
+		env.Send(1, offer{1})
+	case "promise":
+		env.Persist("promise", 1)
+	case "thank":
+		env.Send(1, thanks{})
+	case "save":
+		env.Persist("saved", 1)
+		env.Send(env.ID(), reminder{"saved"})
+	}
+}
+
+// followPromiser is like follow, for two promisers with disks and FIFO links.
+func followPromiser(t *testing.T, commands string) (s *script, transcript string) {
+	s = &script{seed: 1, setup: func(int, []string) (sim.Config, error) {
+		disk := sim.LatentDisk{Min: 10 * time.Millisecond}
+		return sim.Config{FIFO: true, Disk: disk, New: func(sim.NodeID) sim.Process { return &promiser{} }}, nil
+	}}
+	t.Cleanup(s.close)
+	return s, s.run(strings.Split("nodes 2; "+commands, ";"))
+}
+
+func TestMessageBehindAnotherFinishesNoLaterWrite(t *testing.T) {
+	s, transcript := followPromiser(t, "fire n0 offer; fire n0 promise; fire n0 thank; deliver offer n0->n1; deliver thanks n0->n1")
+	require.Empty(t, s.failed, transcript)
+	require.Equal(t, 1, s.world.View().Unsynced(0), transcript)
+}
+
 func TestScheduleErrors(t *testing.T) {
 	for commands, want := range map[string]string{
 		"nodes 2; deliver offer":                         "deliver offer needs a link, such as n0->n1",
