@@ -207,3 +207,13 @@ func (w *World) isFollower(k key, ahead []key) bool {
 	// Without OrderSends, a follower is due with its predecessor. Any other message is due no sooner than all earlier writes.
 	return slices.ContainsFunc(ahead, func(earlier key) bool { return isWrite(earlier) && earlier.time > k.time })
 }
+
+// Unsent returns the messages on a link that wait for their sender's disk, oldest first. Steering.Pending lacks them.
+func (r rehearsal) Unsent(from, to NodeID) (messages []Message) {
+	for _, k := range r.w.diskQueue(from) {
+		if s := &r.w.pending.slots[k.slot()]; s.kind != slotWriteDone && s.to == to {
+			messages = append(messages, s.message())
+		}
+	}
+	return messages
+}

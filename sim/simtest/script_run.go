@@ -23,6 +23,7 @@ type script struct {
 	failed []failedCommand // of the current block
 
 	disk          *fateOnDemand
+	senders       senders
 	started       int  // the nodes that have had their first Init
 	fifo          bool // Config.FIFO
 	hasProcessors bool // Config.Processor is set
@@ -134,12 +135,21 @@ func (s *script) nodes(args []string) error {
 	}
 	s.fifo = cfg.FIFO
 	s.hasProcessors = cfg.Processor != nil
-	cfg.Observers = append(slices.Clone(cfg.Observers), sim.ObserverFunc(s.observe))
+	cfg.Observers = append(slices.Clone(cfg.Observers), s)
 	s.world, err = sim.New(cfg)
 	return err
 }
 
-func (s *script) observe(e *sim.Event) {
+// senders is the part of a world's private hook that shows the messages that wait for a write.
+type senders interface {
+	Unsent(from, to sim.NodeID) []sim.Message
+}
+
+// SetRehearsal is called by the world that the script observes.
+func (s *script) SetRehearsal(r any) { s.senders = r.(senders) }
+
+// Observe implements sim.Observer.
+func (s *script) Observe(e *sim.Event) {
 	switch e.Kind {
 	case sim.Init:
 		s.started = max(s.started, int(e.Node)+1)

@@ -72,7 +72,7 @@ func (s *script) nextMessage(typeName string, l link) (sim.Pending, error) {
 			return messages[i], nil
 		}
 		writes := s.pendingAt(l.from, sim.Durable)
-		if len(writes) == 0 {
+		if len(writes) == 0 || !s.mayRelease(typeName, l) {
 			break
 		}
 		if err := s.take(writes[0]); err != nil {
@@ -82,18 +82,39 @@ func (s *script) nextMessage(typeName string, l link) (sim.Pending, error) {
 	return sim.Pending{}, fmt.Errorf("no %s is waiting on %v; %s", typeName, l, s.messagesInstead(l))
 }
 
+// mayRelease reports whether finishing the sender's writes may put a message of a type on a link. A message that the sender has
+// sent to itself counts, since its handler may send anything.
+func (s *script) mayRelease(typeName string, l link) bool {
+	return slices.Contains(s.unsentTypes(l), typeName) || s.unsentTypes(link{l.from, l.from}) != nil
+}
+
+// unsentTypes returns the types of the messages on a link that wait for a write.
+func (s *script) unsentTypes(l link) (names []string) {
+	for _, m := range s.senders.Unsent(l.from, l.to) {
+		names = append(names, messageType(m))
+	}
+	return names
+}
+
 // messagesInstead lists the messages on a link or, if it has none, those on all links.
 func (s *script) messagesInstead(l link) string {
 	var names []string
 	for _, m := range s.messagesOn(l) {
 		names = append(names, messageType(m.Value))
 	}
+	names = append(names, s.unsentTypes(l)...)
 	if len(names) > 0 {
 		return "that link has " + shortList(names)
 	}
 	for _, m := range s.world.Steer().Pending() {
 		if m.Kind == sim.Deliver {
 			names = append(names, fmt.Sprintf("%s %v", messageType(m.Value), link{m.From, m.Node}))
+		}
+	}
+	for to := range sim.NodeID(s.world.View().Nodes()) {
+		other := link{l.from, to}
+		for _, name := range s.unsentTypes(other) {
+			names = append(names, fmt.Sprintf("%s %v", name, other))
 		}
 	}
 	if len(names) > 0 {

@@ -193,6 +193,17 @@ func TestMessageBehindAnotherFinishesNoLaterWrite(t *testing.T) {
 	require.Equal(t, 1, s.world.View().Unsynced(0), transcript)
 }
 
+func TestAbsentMessageFinishesNoWrite(t *testing.T) {
+	s, transcript := followPromiser(t, "fire n0 offer; deliver thanks n0->n1")
+	require.Contains(t, transcript, "no thanks is waiting on n0->n1; that link has offer")
+	require.Equal(t, 1, s.world.View().Unsynced(0), transcript)
+}
+
+func TestScriptFinishesTheWriteWhoseNoticeSendsAMessage(t *testing.T) {
+	s, transcript := followPromiser(t, "fire n0 save; deliver thanks n0->n1")
+	require.Empty(t, s.failed, transcript)
+}
+
 func TestScheduleErrors(t *testing.T) {
 	for commands, want := range map[string]string{
 		"nodes 2; deliver offer":                         "deliver offer needs a link, such as n0->n1",
