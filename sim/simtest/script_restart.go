@@ -8,7 +8,8 @@ import (
 	"lightcone/sim"
 )
 
-// restart reads NODE [with writes | without writes], crashes that node, and recovers it at once.
+// restart reads NODE [with writes | without writes], crashes that node, and recovers it at once. The messages that
+// its Init sends to itself arrive before the next command.
 func (s *script) restart(args []string) error {
 	if len(args) == 0 {
 		return errors.New("restart needs a node")
@@ -33,7 +34,13 @@ func (s *script) restart(args []string) error {
 	if err != nil {
 		return err
 	}
-	return s.act(sim.Recover{Node: id})
+	if err := s.act(sim.Recover{Node: id}); err != nil {
+		return err
+	}
+	if s.hasProcessors { // such a world cannot be steered
+		return nil
+	}
+	return s.deliverOwnMessages()
 }
 
 // fateOfWrites reads what a restart does to a node's unfinished writes. A script must say so if there are any, since either

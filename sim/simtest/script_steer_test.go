@@ -204,6 +204,11 @@ func TestScriptFinishesTheWriteWhoseNoticeSendsAMessage(t *testing.T) {
 	require.Empty(t, s.failed, transcript)
 }
 
+func TestRestartDeliversTheMessagesOfInitToItself(t *testing.T) {
+	_, transcript := followPromiser(t, "restart n1")
+	require.Contains(t, transcript, "n1 receives n1->n1#1")
+}
+
 func TestScheduleErrors(t *testing.T) {
 	for commands, want := range map[string]string{
 		"nodes 2; deliver offer":                         "deliver offer needs a link, such as n0->n1",
