@@ -128,3 +128,28 @@ func TestStepShowsWhatItsFinishedWriteReleases(t *testing.T) {
 	require.Contains(t, text, "vote 0→3; once durable, sends Ping{N:3}")
 	require.NotContains(t, text, "written")
 }
+
+// earlyVoter is like voter, but tells itself of its write before it writes.
+type earlyVoter struct{ voter }
+
+func (p *earlyVoter) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
+	if o, isOrder := m.(order); isOrder && o.Verb == "vote" {
+		p.vote = o.N
+		env.Send(1, written{})
+		env.Persist("vote", o.N)
+		return
+	}
+	p.voter.Receive(env, from, m)
+}
+
+func TestMessageBeforeAWriteIsNoNotice(t *testing.T) {
+	cfg := orderSystem(map[int]order{10: {"vote", 3}, 900: {Verb: "check"}})
+	create := cfg.New
+	cfg.New = func(id sim.NodeID) sim.Process {
+		if id == 1 {
+			return &earlyVoter{}
+		}
+		return create(id)
+	}
+	require.NotContains(t, summary(t, cfg), "once durable")
+}

@@ -1,6 +1,7 @@
 package timeline
 
 import (
+	"cmp"
 	"slices"
 
 	"lightcone/sim"
@@ -19,11 +20,22 @@ func (r *Run) linkNotices(all []*handler) {
 	}
 	for _, h := range all {
 		isToItself := h.Kind == sim.Deliver && h.From == h.Node && !h.isFromBelow
-		if isToItself && h.cause != nil && h.cause.writes && !travels[r.typeOf(h.Event)] {
+		if isToItself && r.hasWaitedForWrites(h) && !travels[r.typeOf(h.Event)] {
 			h.isNotice = true
 			h.cause.notices = append(h.cause.notices, h)
 		}
 	}
+}
+
+// hasWaitedForWrites reports whether the message of a handler was sent after all writes of its cause. A message that was sent
+// before a write does not wait for it, which may be the very bug.
+func (r *Run) hasWaitedForWrites(h *handler) bool {
+	if h.cause == nil || h.cause.lastWrite == 0 {
+		return false
+	}
+	// The Send event comes later than the call if the message has waited, perhaps only for an earlier write.
+	called := cmp.Or(r.Watcher.calls[h.Link], h.Link)
+	return called >= h.cause.lastWrite
 }
 
 // withoutPlainNotices leaves out the notices that only release the messages of the step that has written. That step shows them.
