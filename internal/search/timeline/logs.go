@@ -21,10 +21,10 @@ const (
 	maxLogEntries = 64 // of each log, counted from its end; they are read after every handler
 )
 
-// logView is a copy of the terms of a sim.Log.
+// logView is a copy of the end of a sim.Log.
 type logView struct {
 	first, commit uint64
-	terms         []uint64 // 0 for a gap
+	entries       []sim.LogEntry
 	termName      string
 }
 
@@ -37,23 +37,49 @@ func viewOf(log *sim.Log) *logView {
 		view.first = max(view.first, log.Last-maxLogEntries+1)
 	}
 	for i := view.first; i <= log.Last; i++ {
-		view.terms = append(view.terms, log.Entry(i).Term)
+		view.entries = append(view.entries, log.Entry(i))
 	}
 	return view
 }
 
-func (l *logView) last() uint64 { return l.first + uint64(len(l.terms)) - 1 }
+func (l *logView) last() uint64 { return l.first + uint64(len(l.entries)) - 1 }
 
-func (l *logView) termAt(index uint64) uint64 { return l.terms[index-l.first] }
+func (l *logView) at(index uint64) sim.LogEntry { return l.entries[index-l.first] }
+
+func isGap(e sim.LogEntry) bool { return e == sim.LogEntry{} }
+
+// termAt returns the term of an entry, or "_" for a gap.
+func (l *logView) termAt(index uint64) string {
+	if isGap(l.at(index)) {
+		return "_"
+	}
+	return fmt.Sprint(l.at(index).Term)
+}
+
+func (l *logView) highestTerm() (term uint64) {
+	for _, e := range l.entries {
+		term = max(term, e.Term)
+	}
+	return term
+}
 
 // firstLoss returns the first index whose entry a later view has lost or replaced, or 0. Compaction loses nothing.
 func (l *logView) firstLoss(later *logView) uint64 {
 	for i := max(l.first, later.first); i <= l.last(); i++ {
-		if l.termAt(i) != 0 && (i > later.last() || later.termAt(i) != l.termAt(i)) {
+		if !isGap(l.at(i)) && (i > later.last() || !isKept(l.at(i), later.at(i))) {
 			return i
 		}
 	}
 	return 0
+}
+
+// isKept reports whether an index still has its entry. Term 0 may also mean that the node does not know the term, as in
+// Multi-Paxos, so the text decides for such an entry.
+func isKept(earlier, later sim.LogEntry) bool {
+	if earlier.Term == 0 {
+		return later.Text == earlier.Text
+	}
+	return later.Term == earlier.Term
 }
 
 // rowKind says why a moment has a row.
@@ -80,6 +106,7 @@ type logTable struct {
 	rows         []logRow                 // only the latest
 	previous     map[sim.NodeID]nodeState // after each node's previous handler
 	term, commit uint64                   // the highest in any log
+	hasEntries   bool                     // some log has had one
 	leaders      int                      // how often a node has begun to lead
 }
 
@@ -90,7 +117,7 @@ func (t *logTable) update(now sim.Time, id sim.NodeID, nodes map[sim.NodeID]node
 	t.previous[id] = after
 	oldLog := cmp.Or(before.log, &logView{first: 1})
 	log := cmp.Or(after.log, &logView{first: 1})
-	term := slices.Max(append([]uint64{0}, log.terms...))
+	term := log.highestTerm()
 
 	row := logRow{at: now, node: id}
 	switch loss := oldLog.firstLoss(log); {
@@ -108,12 +135,18 @@ func (t *logTable) update(now sim.Time, id sim.NodeID, nodes map[sim.NodeID]node
 		row.kind = commitRow
 		row.caption = fmt.Sprint("commits to ", log.commit)
 	}
-	t.term = max(t.term, term)
-	t.commit = max(t.commit, log.commit)
+	t.noteProgress(log)
 	if row.caption != "" {
 		row.nodes = maps.Clone(nodes)
 		t.add(row)
 	}
+}
+
+// noteProgress records how far a log has come.
+func (t *logTable) noteProgress(log *logView) {
+	t.term = max(t.term, log.highestTerm())
+	t.commit = max(t.commit, log.commit)
+	t.hasEntries = t.hasEntries || len(log.entries) > 0
 }
 
 // add appends a row. Of several commits in a row, the last tells enough.
@@ -137,8 +170,7 @@ func (s nodeState) leads() bool { return !s.isDown && (s.role == "leader" || s.r
 func (r *Run) tableLines() []string {
 	h := &r.Watcher.history
 	rows := slices.Clone(h.table.rows)
-	hasLogs := h.table.term > 0
-	if h.table.leaders < 2 || !hasLogs && h.table.leaders <= r.shownLeaders() {
+	if h.table.leaders < 2 || !h.table.hasEntries && h.table.leaders <= r.shownLeaders() {
 		return nil
 	}
 	if last := rows[len(rows)-1]; last.at != h.now {
@@ -291,14 +323,10 @@ func (l *logView) span(from, to uint64) string {
 		for ; i <= to && l.termAt(i) == term; i++ {
 			count++
 		}
-		word := fmt.Sprint(term)
-		if term == 0 {
-			word = "_"
-		}
 		if count > maxRepeats {
-			words = append(words, fmt.Sprint(word, "×", count))
+			words = append(words, fmt.Sprint(term, "×", count))
 		} else {
-			words = append(words, slices.Repeat([]string{word}, count)...)
+			words = append(words, slices.Repeat([]string{term}, count)...)
 		}
 	}
 	return strings.Join(words, " ")

@@ -46,7 +46,7 @@ func (p *poser) Inspect() sim.State {
 	}
 	state := sim.State{Summary: p.summary}
 	if p.log != nil {
-		entry := func(i uint64) sim.LogEntry { return sim.LogEntry{Term: p.log[i-1]} }
+		entry := func(i uint64) sim.LogEntry { return sim.LogEntry{Term: p.log[i-1], Text: "x"} }
 		state.Log = &sim.Log{First: 1, Last: uint64(len(p.log)), Commit: p.commit, Entry: entry}
 	}
 	return state
@@ -121,7 +121,7 @@ func TestSummarySurvivesAPanicInInspect(t *testing.T) {
 }
 
 func TestLongLogKeepsItsEnd(t *testing.T) {
-	log := &logView{first: 1, commit: 5, terms: []uint64{1, 2, 3, 4, 5, 0, 7}}
+	log := &logView{first: 1, commit: 5, entries: []sim.LogEntry{{Term: 1}, {Term: 2}, {Term: 3}, {Term: 4}, {Term: 5}, {}, {Term: 7}}}
 	require.Equal(t, "[1 2 3 4 5] _ 7", log.text(1, 15))
 	require.Equal(t, "(to 4) [5] _ 7", log.text(1, 14))
 }
@@ -131,4 +131,13 @@ func TestRolesWithOneInitialStayApart(t *testing.T) {
 	require.Equal(t, "F", abbreviation("follower", roles))
 	require.Equal(t, "Le", abbreviation("leader", roles))
 	require.Equal(t, "Lo", abbreviation("looking", roles))
+}
+
+func TestEntriesOfTermZeroAreNoGaps(t *testing.T) {
+	text := posing(t, map[int]pose{
+		10: {role: "primary", log: []uint64{0, 0, 0}, commit: 2},
+		30: {role: "backup", term: 9, log: []uint64{0}},
+	}, map[int]pose{20: {role: "primary", term: 1, log: []uint64{0}}})
+	require.Contains(t, text, "P0 [0 0] 0")
+	require.Contains(t, text, "n0 loses from 2")
 }

@@ -136,7 +136,7 @@ func (s nodeState) String() string {
 		badge = "down"
 	}
 	log := ""
-	if s.log != nil && len(s.log.terms) > 0 {
+	if s.log != nil && len(s.log.entries) > 0 {
 		log = fmt.Sprintf("log to %d, committed to %d", s.log.last(), s.log.commit)
 	}
 	parts := []string{badge, s.fields, log, s.summary}
