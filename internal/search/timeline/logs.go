@@ -279,10 +279,7 @@ func tableHeading(rows []logRow, ids []sim.NodeID, letters map[string]string, fr
 
 // cell returns a role with its term, and then the log, such as "L4 [1 1] 2 4".
 func (s nodeState) cell(letters map[string]string, from uint64, room int) string {
-	badge := letters[s.role]
-	if numbers := strings.FieldsFunc(s.status, func(r rune) bool { return !unicode.IsDigit(r) && r != '.' }); len(numbers) > 0 {
-		badge += numbers[0]
-	}
+	badge := letters[s.role] + firstNumber(s.status)
 	if s.isDown {
 		badge = "down"
 	}
@@ -293,6 +290,17 @@ func (s nodeState) cell(letters map[string]string, from uint64, room int) string
 		badge += " "
 	}
 	return badge + s.log.text(from, room-utf8.RuneCountInString(badge))
+}
+
+// firstNumber returns the first word of a status that is a number, such as the term 4 or the ballot 2.1, or else "".
+func firstNumber(status string) string {
+	for word := range strings.FieldsSeq(status) {
+		word = strings.Trim(word, "(),;:.")
+		if word != "" && strings.Trim(word, "0123456789.") == "" {
+			return word
+		}
+	}
+	return ""
 }
 
 // text lists the terms from an index on, such as "[1 1] 2×4". If it begins later, for lack of room or after a snapshot, it

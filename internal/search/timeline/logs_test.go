@@ -141,3 +141,10 @@ func TestEntriesOfTermZeroAreNoGaps(t *testing.T) {
 	require.Contains(t, text, "P0 [0 0] 0")
 	require.Contains(t, text, "n0 loses from 2")
 }
+
+func TestOnlyAWholeNumberCountsAsATerm(t *testing.T) {
+	for status, want := range map[string]string{"A1 A2": "F", "of n0, term 4": "F4", "view 3, idle": "F3", "2.1": "F2.1", "...": "F"} {
+		state := nodeState{role: "follower", status: status}
+		require.Equal(t, want, state.cell(map[string]string{"follower": "F"}, 1, 20), status)
+	}
+}
