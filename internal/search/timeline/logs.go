@@ -110,6 +110,17 @@ type logTable struct {
 	leaders      int                      // how often a node has begun to lead
 }
 
+// startFrom records a state that a node has reached before the table begins.
+func (t *logTable) startFrom(id sim.NodeID, state nodeState) {
+	t.previous[id] = state
+	if state.leads() {
+		t.leaders++
+	}
+	if state.log != nil {
+		t.noteProgress(state.log)
+	}
+}
+
 // update adds a row if a node's handler has done something that is worth one.
 func (t *logTable) update(now sim.Time, id sim.NodeID, nodes map[sim.NodeID]nodeState) {
 	before := t.previous[id]
@@ -173,7 +184,7 @@ func (r *Run) tableLines() []string {
 	if h.table.leaders < 2 || !h.table.hasEntries && h.table.leaders <= r.shownLeaders() {
 		return nil
 	}
-	if last := rows[len(rows)-1]; last.at != h.now {
+	if len(rows) == 0 || rows[len(rows)-1].at != h.now {
 		rows = withinLimit(append(rows, logRow{at: h.now, kind: failureRow, caption: "at the failure", nodes: h.nodes}))
 	}
 	ids := slices.Sorted(maps.Keys(h.nodes))

@@ -54,6 +54,11 @@ func (p *poser) Inspect() sim.State {
 
 // posing returns the summary of a run that fails once a node reaches term 9.
 func posing(t *testing.T, nodes ...map[int]pose) string {
+	return summary(t, posers(nodes...))
+}
+
+// posers returns the system of posing.
+func posers(nodes ...map[int]pose) sim.Config {
 	check := func(v sim.View) error {
 		for id := range sim.NodeID(len(nodes)) {
 			if p, isUp := v.Process(id).(*poser); isUp && p.term == 9 {
@@ -62,11 +67,11 @@ func posing(t *testing.T, nodes ...map[int]pose) string {
 		}
 		return nil
 	}
-	return summary(t, sim.Config{
+	return sim.Config{
 		Nodes:      len(nodes),
 		New:        func(id sim.NodeID) sim.Process { return &poser{poses: nodes[id]} },
 		Properties: []sim.Property{{Name: "below term 9", Check: check}},
-	})
+	}
 }
 
 func TestTableShowsLeadersCommitsAndLosses(t *testing.T) {
@@ -147,4 +152,14 @@ func TestOnlyAWholeNumberCountsAsATerm(t *testing.T) {
 		state := nodeState{role: "follower", status: status}
 		require.Equal(t, want, state.cell(map[string]string{"follower": "F"}, 1, 20), status)
 	}
+}
+
+func TestLateWatcherInventsNoRow(t *testing.T) {
+	cfg := posers(map[int]pose{
+		10: {role: "leader", term: 1, log: []uint64{1}, commit: 1},
+		30: {role: "leader", term: 9, log: []uint64{1}, commit: 1},
+	}, map[int]pose{20: {role: "leader", term: 2, log: []uint64{2}}})
+	watchLastTwoSteps := func(_, last uint64) *Watcher { return NewWatcher(last-1, last) }
+	text := strings.Join(failingRunWith(t, cfg, watchLastTwoSteps).Lines(), "\n")
+	require.Regexp(t, `20ms +n1 becomes leader +L1 \[1\] +L2 2\n +30ms +at the failure`, text)
 }

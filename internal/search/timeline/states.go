@@ -28,6 +28,8 @@ type stateHistory struct {
 	nodes map[sim.NodeID]nodeState
 	now   sim.Time // of the latest change
 	table logTable
+
+	hasBegun bool // see begin
 }
 
 func newStateHistory() stateHistory {
@@ -48,6 +50,16 @@ func (h *stateHistory) observe(e *sim.Event) {
 	}
 	h.nodes[e.Node] = state
 	h.now = e.Time
+}
+
+// begin reads the processes before the first handler that is watched. In a long run they have a past by then, which the table
+// must not take for the work of their next handlers.
+func (h *stateHistory) begin(processOf func(sim.NodeID) sim.Process) {
+	h.hasBegun = true
+	for _, id := range slices.Sorted(maps.Keys(h.nodes)) {
+		h.nodes[id] = inspected(h.nodes[id], processOf(id))
+		h.table.startFrom(id, h.nodes[id])
+	}
 }
 
 // inspect reads a process after its handler.
