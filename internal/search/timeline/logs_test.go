@@ -163,3 +163,12 @@ func TestLateWatcherInventsNoRow(t *testing.T) {
 	text := strings.Join(failingRunWith(t, cfg, watchLastTwoSteps).Lines(), "\n")
 	require.Regexp(t, `20ms +n1 becomes leader +L1 \[1\] +L2 2\n +30ms +at the failure`, text)
 }
+
+func TestRestartedNodeHasNoRoleUntilItReportsOne(t *testing.T) {
+	w := NewWatcher(0, 3)
+	w.Observe(&sim.Event{ID: 1, Kind: sim.BadgeSet, Role: "leader", Text: "term 1"})
+	w.Observe(&sim.Event{ID: 2, Kind: sim.Crashed})
+	w.Observe(&sim.Event{ID: 3, Kind: sim.Init})
+	require.Zero(t, w.history.nodes[0])
+	require.Empty(t, w.lastBadges(1))
+}

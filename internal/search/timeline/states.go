@@ -43,8 +43,13 @@ func (h *stateHistory) observe(e *sim.Event) {
 	case sim.BadgeSet:
 		state.role = e.Role
 		state.status = e.Text
-	case sim.Crashed, sim.Init:
-		state.isDown = e.Kind == sim.Crashed
+	case sim.Crashed:
+		state.isDown = true
+		// No BadgeSet follows if the restarted process has an empty badge.
+		state.role = ""
+		state.status = ""
+	case sim.Init:
+		state.isDown = false
 	default:
 		return
 	}
