@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/internal/search"
 	"lightcone/sim"
 	"lightcone/sim/trace"
 )
@@ -58,14 +57,14 @@ func (r *Run) lies() []*lie {
 
 // lieLines returns lines for the last few lies of each node in each type of message, so that false heartbeats do not hide
 // a false vote.
-func (r *Run) lieLines(all []*lie) []search.Line {
+func (r *Run) lieLines(all []*lie) []faultLine {
 	const maxAlike = 2
 	type kind struct {
 		from        sim.NodeID
 		messageType string
 	}
 	shown := map[kind]int{}
-	var lines []search.Line
+	var lines []faultLine
 	for _, l := range slices.Backward(all) {
 		k := kind{l.truth.From, l.truth.Value.Type}
 		shown[k]++
@@ -74,7 +73,7 @@ func (r *Run) lieLines(all []*lie) []search.Line {
 		}
 		told, truth := r.contrast(l.told, l.truth)
 		text := fmt.Sprintf("%v lies to %s: sends %s instead of %s", k.from, teller.Nodes(distinct(l.to)), told, truth)
-		lines = append(lines, search.Line{At: l.truth.Time, Text: text})
+		lines = append(lines, lineAt(l.truth, text))
 	}
 	slices.Reverse(lines)
 	return lines

@@ -39,3 +39,26 @@ func TestBlockWithoutMessagesNamesItsLinks(t *testing.T) {
 		require.Contains(t, text, "Commit messages "+want+" are lost")
 	}
 }
+
+func TestFaultsAtOneInstantLinkToTheirOwnEvents(t *testing.T) {
+	actions := []sim.Action{
+		sim.Slow{Node: 1, Factor: 3},
+		sim.Cut{Name: "a", From: []sim.NodeID{0}, To: []sim.NodeID{2}},
+		sim.Cut{Name: "b", From: []sim.NodeID{1}, To: []sim.NodeID{2}},
+		sim.Block{Name: "c", Type: "Pong"},
+		sim.Pause{Node: 1},
+		sim.Crash{Node: 0},
+		sim.Crash{Node: 2},
+	}
+	var faults sim.Schedule
+	for _, a := range actions {
+		faults = append(faults, sim.At{Time: ms(1), Action: a})
+	}
+	r := runOf(t, ms(5), faults)
+	r.Lines()
+	events := r.events(func(e *trace.Event) bool { return e.Kind.Fault() })
+	require.Len(t, events, len(actions))
+	for i, e := range events {
+		require.Equal(t, e.ID, r.Links()[i].Event, actions[i])
+	}
+}

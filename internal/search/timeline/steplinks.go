@@ -1,6 +1,7 @@
 package timeline
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -29,21 +30,50 @@ func (l Link) Columns() (isMarked bool, when, text string) {
 
 // shownFault is a fault of the summary.
 type shownFault struct {
-	at    sim.Time
+	event *trace.Event // nil if it has none
 	lines []string
 }
 
 // Links returns the faults and the steps that Lines has told, in its order. It leaves out a fault that has no event.
 func (r *Run) Links() (links []Link) {
 	for _, f := range r.shownFaults {
-		if e := r.faultAt(f.at); e != nil {
-			links = append(links, Link{Lines: f.lines, Event: e.ID, IsFault: true})
+		if f.event != nil {
+			links = append(links, Link{Lines: f.lines, Event: f.event.ID, IsFault: true})
 		}
 	}
 	for _, s := range slices.Concat(r.shown, r.shownTurn) {
 		links = append(links, Link{Lines: s.lines, Event: s.anchor()})
 	}
 	return links
+}
+
+// eventOf returns the event that records a fault, or nil. Other faults may happen at the same instant.
+func (r *Run) eventOf(fault sim.At) *trace.Event {
+	candidates := r.events(func(e *trace.Event) bool { return e.Time == fault.Time && e.Kind.Fault() })
+	if i := slices.IndexFunc(candidates, func(e *trace.Event) bool { return records(e, fault.Action) }); i >= 0 {
+		return candidates[i]
+	}
+	// Some actions are recorded in other words, or only by their consequences.
+	node, hasNode := sim.Subject(fault.Action)
+	if i := slices.IndexFunc(candidates, func(e *trace.Event) bool { return !hasNode || e.Node == node }); i >= 0 {
+		return candidates[i]
+	}
+	return nil
+}
+
+// records reports whether an event is the record of an action.
+func records(e *trace.Event, action sim.Action) bool {
+	switch a := action.(type) {
+	case sim.Crash:
+		return e.Kind == sim.Crashed && e.Node == a.Node
+	case sim.Pause:
+		return e.Kind == sim.Paused && e.Node == a.Node
+	case sim.StepWall:
+		return e.Kind == sim.WallStepped && e.Node == a.Node
+	case sim.Cut:
+		return e.Kind == sim.CutMade && e.Cut != nil && slices.Equal(e.Cut.From, a.From) && slices.Equal(e.Cut.To, a.To)
+	}
+	return e.Kind == sim.Custom && e.Text == fmt.Sprint(action)
 }
 
 // faultAt returns the first fault at a time, or the sending of a message that suffers one. It returns nil if there is neither.

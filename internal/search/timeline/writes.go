@@ -5,29 +5,30 @@ import (
 	"slices"
 	"strconv"
 
-	"lightcone/internal/search"
 	"lightcone/internal/text/prose"
 	"lightcone/sim"
 	"lightcone/sim/trace"
 )
 
 // writeLines returns a line for the writes that each crash has lost, and one for those that it has torn.
-func (r *Run) writeLines() []search.Line {
+func (r *Run) writeLines() []faultLine {
 	type damage struct {
 		at   sim.Time
 		node sim.NodeID
 		fate sim.WriteFate
 	}
 	var all []damage
+	first := map[damage]*trace.Event{}
 	keys := map[damage][]string{}
 	for _, e := range r.events(func(e *trace.Event) bool { return e.Kind == sim.WriteLost && !r.losesDiskAt(e) }) {
 		d := damage{e.Time, e.Node, e.Fate}
 		if keys[d] == nil {
 			all = append(all, d)
+			first[d] = e
 		}
 		keys[d] = append(keys[d], strconv.Quote(e.Text))
 	}
-	var lines []search.Line
+	var lines []faultLine
 	for _, d := range all {
 		const maxKeys = 4
 		verb := "loses"
@@ -39,7 +40,7 @@ func (r *Run) writeLines() []search.Line {
 			writes = fmt.Sprint(len(keys[d]), " writes")
 		}
 		text := fmt.Sprintf("the crash %s %v's %s of %s", verb, d.node, writes, prose.Few(distinct(keys[d]), maxKeys))
-		lines = append(lines, search.Line{At: d.at, Text: text})
+		lines = append(lines, lineAt(first[d], text))
 	}
 	return lines
 }
