@@ -34,7 +34,7 @@ func (r *Run) content(e *trace.Event) string {
 // opened returns the whole text of a message. For an envelope, that is the type and the text of its body, and path leads to
 // the body.
 func (r *Run) opened(e *trace.Event) (text string, path []string) {
-	text = wholeContent(e)
+	text = r.contentToTheEnd(e)
 	field := r.Watcher.bodies[e.Name()]
 	if field == "" {
 		return text, nil

@@ -153,3 +153,23 @@ func TestMessageBeforeAWriteIsNoNotice(t *testing.T) {
 	}
 	require.NotContains(t, summary(t, cfg), "once durable")
 }
+
+// refuser panics at any message.
+type refuser struct{ sender }
+
+func newRefuser() sim.Process { return &refuser{} }
+
+func (*refuser) Receive(*sim.Env, sim.NodeID, sim.Message) { panic("refused") }
+
+func TestHugeMessageKeepsItsCountAndItsLastFields(t *testing.T) {
+	type batch struct {
+		Votes  []lastVote
+		Commit int
+	}
+	m := batch{Commit: 77}
+	for i := range 1000 {
+		m.Votes = append(m.Votes, lastVote{"v", i + 1})
+	}
+	want := `batch{Votes:[{Value:"v" Voted:1} (998 more) {Value:"v" Voted:1000}] Commit:77}`
+	require.Contains(t, summary(t, sending(newRefuser, m)), want)
+}

@@ -153,8 +153,14 @@ func (p *phrase) shortenLists() {
 	}
 }
 
-// keepEnds replaces the parts in a range by their number, except for the first and the last.
+// keepEnds replaces the parts in a range by their number, except for the first and the last. Of a list that a trace has cut, it
+// keeps only the first, since the number and the last are unknown.
 func (p *phrase) keepEnds(first, end int) {
+	if isCut(p.String()) && end >= len(p.parts)-1 { // the cut may have left a word of the next part
+		p.parts = p.parts[:first+1]
+		p.isPartial = true
+		return
+	}
 	count := &phrase{head: fmt.Sprintf("(%d more)", end-first-2)}
 	p.parts = slices.Replace(p.parts, first+1, end-1, count)
 }

@@ -19,6 +19,7 @@ func TestAbridgedLeavesOutWholeParts(t *testing.T) {
 		"vector":      {`Put{Deps:[10 20 30 40] Term:3}`, 28, `Put{Deps:[...] Term:3}`},
 		"quotes":      {`Put{Value:"a } b { c d e" Term:3}`, 20, `Put{Term:3 ...}`},
 		"entries":     {`Append{term 2: [@1 a] [@1 b] [@1 c] [@1 d] [@2 e], commit 1}`, 55, `Append{term 2: [@1 a] (3 more) [@2 e], commit 1}`},
+		"cut":         {`Append{[@1 a] [@1 b] [@1 c] [@1 d] [@1…`, 35, `Append{[@1 a] ...`},
 		"words":       {`one two three four five`, 17, `one two three ...`},
 		"no space":    {`votes[1]={n0} and some more words`, 22, `votes[1]={n0} and ...`},
 		"one word":    {strings.Repeat("x", 50), 10, "xxxxxxx..."},
