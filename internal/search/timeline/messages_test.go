@@ -173,3 +173,11 @@ func TestHugeMessageKeepsItsCountAndItsLastFields(t *testing.T) {
 	want := `batch{Votes:[{Value:"v" Voted:1} (998 more) {Value:"v" Voted:1000}] Commit:77}`
 	require.Contains(t, summary(t, sending(newRefuser, m)), want)
 }
+
+type blank struct{}
+
+func (blank) String() string { return strings.Repeat("\x00", 80) }
+
+func TestBlankMessageShowsItsType(t *testing.T) {
+	require.Contains(t, summary(t, sending(newRefuser, blank{})), "n1 gets blank from n0")
+}

@@ -72,7 +72,13 @@ func sendTexts(sends []*trace.Event) (texts []string) {
 	return texts
 }
 
-func wholeContent(e *trace.Event) string { return cmp.Or(e.Value.Text, typeName(e)) }
+// wholeContent returns the text of a message, or its type if that text is blank.
+func wholeContent(e *trace.Event) string {
+	if text := e.Value.Text; strings.TrimSpace(spell.Line(text, len(text))) != "" {
+		return text
+	}
+	return typeName(e)
+}
 
 // uncut is like format, but takes as many lines as the text needs.
 func (r *Run) uncut(at sim.Time, text string) []string {
