@@ -124,8 +124,8 @@ func (p *phrase) dropEmptyFields() {
 
 func (p *phrase) isEmptyField() bool {
 	value := strings.TrimPrefix(p.head, p.fieldName()+":")
-	if p.open != "" { // such as an array of zeros
-		return value == "" && !slices.ContainsFunc(p.parts, func(part *phrase) bool { return part.head != "0" })
+	if p.open != "" { // a list of zeros is not empty: Slots:[0] names a slot
+		return value == "" && len(p.parts) == 0
 	}
 	return slices.Contains([]string{"0", "false", "nil", "<nil>", `""`}, value)
 }
