@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 	"unicode"
@@ -33,6 +34,9 @@ func viewOf(log *sim.Log) *logView {
 		return nil
 	}
 	view := &logView{first: max(log.First, 1), commit: log.Commit, termName: cmp.Or(log.TermName, "term")}
+	if log.Last == math.MaxUint64 { // an empty log that starts at index 0, where First-1 wraps around
+		return view
+	}
 	if log.Last >= maxLogEntries {
 		view.first = max(view.first, log.Last-maxLogEntries+1)
 	}

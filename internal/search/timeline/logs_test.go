@@ -172,3 +172,9 @@ func TestRestartedNodeHasNoRoleUntilItReportsOne(t *testing.T) {
 	require.Zero(t, w.history.nodes[0])
 	require.Empty(t, w.lastBadges(1))
 }
+
+func TestEmptyLogMayStartAtZero(t *testing.T) {
+	log := &sim.Log{Entry: func(uint64) sim.LogEntry { panic("the log is empty") }}
+	log.Last = log.First - 1
+	require.Equal(t, "-", viewOf(log).text(1, 10))
+}
