@@ -129,6 +129,9 @@ func (t *logTable) startFrom(id sim.NodeID, state nodeState) {
 func (t *logTable) update(now sim.Time, id sim.NodeID, nodes map[sim.NodeID]nodeState) {
 	before := t.previous[id]
 	after := nodes[id]
+	if after.isUnknown { // the log is not known to have changed
+		after.log = before.log
+	}
 	t.previous[id] = after
 	oldLog := cmp.Or(before.log, &logView{first: 1})
 	log := cmp.Or(after.log, &logView{first: 1})
@@ -297,6 +300,9 @@ func (s nodeState) cell(letters map[string]string, from uint64, room int) string
 	badge := letters[s.role] + firstNumber(s.status)
 	if s.isDown {
 		badge = "down"
+	}
+	if s.isUnknown {
+		return strings.TrimSpace(badge + " ?")
 	}
 	if s.log == nil {
 		return badge

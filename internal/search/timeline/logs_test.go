@@ -178,3 +178,11 @@ func TestEmptyLogMayStartAtZero(t *testing.T) {
 	log.Last = log.First - 1
 	require.Equal(t, "-", viewOf(log).text(1, 10))
 }
+
+func TestPanicInInspectShowsNoEarlierState(t *testing.T) {
+	breaking := map[int]pose{10: {role: "leader", term: 1, log: []uint64{1}}, 30: {role: "broken", term: 9}}
+	require.Contains(t, posing(t, breaking), "n0: broken (term 9); Inspect panicked\n")
+
+	text := posing(t, breaking, map[int]pose{20: {role: "leader", term: 2, log: []uint64{2}}})
+	require.Regexp(t, `at the failure +B9 \? +L2 2`, text)
+}

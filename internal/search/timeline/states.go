@@ -18,6 +18,7 @@ const maxStateNodes = 5
 type nodeState struct {
 	role, status string
 	isDown       bool
+	isUnknown    bool     // Inspect or Log.Entry has panicked
 	log          *logView // nil if the process shows none
 	fields       string
 	summary      string
@@ -74,20 +75,25 @@ func (h *stateHistory) inspect(now sim.Time, id sim.NodeID, p sim.Process) {
 	h.table.update(now, id, h.nodes)
 }
 
-// inspected returns a state with the results of Inspect. It keeps the earlier results if the call panics, since a process that
-// has crashed in its handler may be in any state.
+// inspected returns a state with the results of Inspect. If the call panics, the state is unknown. A node that is down
+// keeps its earlier results instead, since a process that has crashed in its handler may be in any state.
 func inspected(earlier nodeState, p sim.Process) (state nodeState) {
 	inspector, ok := p.(sim.Inspector)
 	if !ok {
 		return earlier
 	}
 	defer func() {
-		if recover() != nil {
-			state = earlier
+		if recover() == nil {
+			return
+		}
+		state = earlier
+		if !earlier.isDown {
+			state = nodeState{role: earlier.role, status: earlier.status, isUnknown: true, summary: "Inspect panicked"}
 		}
 	}()
 	shown := inspector.Inspect()
 	state = earlier
+	state.isUnknown = false
 	state.log = viewOf(shown.Log)
 	state.summary = shown.Summary
 	state.fields = strings.Join(prose.Strings(shown.Fields, fieldText), ", ")
