@@ -186,3 +186,13 @@ func TestPanicInInspectShowsNoEarlierState(t *testing.T) {
 	text := posing(t, breaking, map[int]pose{20: {role: "leader", term: 2, log: []uint64{2}}})
 	require.Regexp(t, `at the failure +B9 \? +L2 2`, text)
 }
+
+func TestLastRowHasTheTimeOfTheFailure(t *testing.T) {
+	cfg := posers(
+		map[int]pose{10: {role: "leader", term: 1, log: []uint64{1}}},
+		map[int]pose{20: {role: "leader", term: 2, log: []uint64{2}}},
+		map[int]pose{70: {role: "client", term: 9}},
+	)
+	cfg.Servers = 2
+	require.Regexp(t, `70ms +at the failure`, summary(t, cfg))
+}

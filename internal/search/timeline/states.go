@@ -27,7 +27,7 @@ type nodeState struct {
 // stateHistory follows the states of the servers up to the failure.
 type stateHistory struct {
 	nodes map[sim.NodeID]nodeState
-	now   sim.Time // of the latest change
+	now   sim.Time // of the latest event, and finally of the failure
 	table logTable
 
 	hasBegun bool // see begin
@@ -55,7 +55,6 @@ func (h *stateHistory) observe(e *sim.Event) {
 		return
 	}
 	h.nodes[e.Node] = state
-	h.now = e.Time
 }
 
 // begin reads the processes before the first handler that is watched. In a long run they have a past by then, which the table
@@ -71,7 +70,6 @@ func (h *stateHistory) begin(processOf func(sim.NodeID) sim.Process) {
 // inspect reads a process after its handler.
 func (h *stateHistory) inspect(now sim.Time, id sim.NodeID, p sim.Process) {
 	h.nodes[id] = inspected(h.nodes[id], p)
-	h.now = now
 	h.table.update(now, id, h.nodes)
 }
 
