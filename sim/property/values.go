@@ -24,19 +24,44 @@ func contrast(a, b any) (string, string) {
 	return excerpt(x, common), excerpt(y, common)
 }
 
+// margin is the number of characters that an excerpt has on each side of a difference, before it is extended to whole words.
+const margin = 30
+
+// excerpt returns the part of a long text around an index.
 func excerpt(text []rune, at int) string {
-	const margin = 30
 	if len(text) <= 2*margin {
 		return string(text)
 	}
-	s := string(text[max(at-margin, 0):min(at+margin, len(text))])
-	if at > margin {
+	start := wordStart(text, max(at-margin, 0))
+	end := wordEnd(text, min(at+margin, len(text)))
+	s := string(text[start:end])
+	if start > 0 {
 		s = "…" + s
 	}
-	if at+margin < len(text) {
+	if end < len(text) {
 		s += "…"
 	}
 	return s
+}
+
+// wordStart moves an index back to the start of its word, such as the field Key:k1. It leaves the index in a very long word.
+func wordStart(text []rune, at int) int {
+	for i := at; i >= at-margin; i-- {
+		if i == 0 || text[i-1] == ' ' {
+			return i
+		}
+	}
+	return at
+}
+
+// wordEnd is like wordStart, but moves the index forward to the end of its word.
+func wordEnd(text []rune, at int) int {
+	for i := at; i <= at+margin; i++ {
+		if i == len(text) || text[i] == ' ' {
+			return i
+		}
+	}
+	return at
 }
 
 func format(value any) string {
