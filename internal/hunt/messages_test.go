@@ -117,7 +117,9 @@ func (p *counter) Receive(_ *sim.Env, _ sim.NodeID, m sim.Message) {
 }
 
 func TestSummaryNamesTheLastOfManyMessageFaults(t *testing.T) {
-	s := shrunkOf(t, Hunt{Scenario: custom(t, func() sim.Process { return &counter{} }, "nodes: 2\nduration: 200ms\nnetwork: {latency: 100us, loss: 0.5}"), Last: 1})
+	d := hunted(t, Hunt{Scenario: custom(t, func() sim.Process { return &counter{} }, "nodes: 2\nduration: 200ms\nnetwork: {latency: 100us, loss: 0.5}"), Last: 1})
+	s, err := Shrinker{Most: ShrinkRuns - 1, Execution: scenario.Execution{Record: true}}.Shrink(d) // restaging would replace the losses with one fault
+	require.NoError(t, err)
 	lines := s.Lines()
 	require.Equal(t, "steps:", lines[fewMessageFaults+2])
 	require.Regexp(t, `Numbered\{N:\d+\} from n0 to n1 is lost`, lines[1])

@@ -109,7 +109,7 @@ func TestCrashComesAfterTheFifthEffect(t *testing.T) {
 		},
 	}, probeSound())
 	cfg.Until = sim.Time(100 * time.Millisecond)
-	require.Contains(t, probeFinds(t, cfg, HuntOptions{}, 200), "crashes in a handler, right after it writes a, and restarts")
+	require.Contains(t, probeFinds(t, cfg, HuntOptions{NoSlowWrites: true}, 200), "crashes in a handler, right after it writes a, and restarts")
 }
 
 func TestSummarySaysThatInitHasRun(t *testing.T) {

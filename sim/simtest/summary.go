@@ -30,15 +30,10 @@ func (s *swarm) explain(ctx context.Context, f *finding, summary search.Summary)
 	if s.request.Verbose {
 		summary.Minimized = f.particulars()
 	}
-	wasShown := f.WithdrawPreview() && f.story.outcome == f.Best.Outcome
-	heading := summary.Failure
 	story := s.storyOf(f)
 	summary.Failure += story.text
 	if err := s.redraw(f, story.run, summary); err != nil {
 		summary.Next = append(summary.Next, fmt.Sprintf("diagram: the steps are not drawn: %v", err))
-	}
-	if wasShown {
-		summary.Failure = heading + "\n(its summary is above)"
 	}
 	f.Summary = harness.Report(summary)
 	return nil

@@ -61,12 +61,7 @@ type Finding struct {
 
 	Err      error // why there is no summary
 	CutShort bool  // minimizing or measuring has run out of time
-
-	withdraw func() (wasShown bool) // see Driver.Preview; may be nil
 }
-
-// WithdrawPreview keeps the preview of a finding from being shown later, and reports whether it has been shown.
-func (f *Finding) WithdrawPreview() (wasShown bool) { return f.withdraw != nil && f.withdraw() }
 
 // findingOf returns the finding for one failure of a run.
 func findingOf(run search.Run, s search.Symptom, name string) *Finding {
@@ -114,15 +109,16 @@ func (d *Driver) Announce(fresh ...search.Failure) {
 // previewWait is how long a summary waits for the rest of its report.
 const previewWait = time.Second
 
-// Preview minimizes a finding, and prints its summary while the caller measures its rate. If the report follows at once, it
-// withdraws the preview, and stands alone.
+// Preview minimizes a finding, and prints its summary while the caller measures its rate. A report that follows at once
+// stands alone.
 func (d *Driver) Preview(ctx context.Context, f *Finding, summary func(context.Context) string) {
 	minimizing, cancel := search.Share(ctx, minimizingShare)
 	defer cancel()
 	d.try(minimizing, f, minimizingStep, d.Minimize)
 	if f.Err == nil && d.Progress != nil {
 		text := strings.ReplaceAll(summary(ctx), "\n", "\n    ")
-		f.withdraw = d.Progress.PrintLater(previewWait, d.Name+": "+text)
+		d.Progress.Withdraw() // the summary takes the place of the announcement's values
+		d.Progress.PrintLater(previewWait, d.Name+": "+text)
 	}
 }
 

@@ -61,9 +61,7 @@ func (l *Line) Start() (stop func()) {
 		l.locked(func() {
 			l.erase()
 			l.stopped = true
-			for _, timer := range l.timers {
-				timer.Stop()
-			}
+			l.stopTimers()
 		})
 	})
 }
@@ -109,25 +107,19 @@ func (l *Line) PrintOnce(topic, text string) (hasPrinted bool) {
 	return hasPrinted
 }
 
-// PrintLater prints a line after some time, unless the Line has stopped by then, or withdraw has been called.
-func (l *Line) PrintLater(after time.Duration, text string) (withdraw func() (wasPrinted bool)) {
-	var isWithdrawn, isPrinted bool
-	show := func() {
-		if !isWithdrawn {
-			l.erase()
-			fmt.Fprintln(l.Out, text)
-			isPrinted = true
-		}
-	}
+// PrintLater prints a line after some time, unless the Line has stopped by then.
+func (l *Line) PrintLater(after time.Duration, text string) {
 	l.locked(func() {
-		l.timers = append(l.timers, time.AfterFunc(after, func() { l.locked(show) }))
+		l.timers = append(l.timers, time.AfterFunc(after, func() { l.Print(l.Out, text+"\n") }))
 	})
-	return func() (wasPrinted bool) {
-		l.locked(func() {
-			isWithdrawn = true
-			wasPrinted = isPrinted
-		})
-		return wasPrinted
+}
+
+// Withdraw cancels the lines of PrintLater that are still waiting.
+func (l *Line) Withdraw() { l.locked(l.stopTimers) }
+
+func (l *Line) stopTimers() {
+	for _, timer := range l.timers {
+		timer.Stop()
 	}
 }
 
