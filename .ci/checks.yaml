@@ -540,6 +540,17 @@ checks:
     level: soak
     minutes: 12
     steps: [{test: ./sim/simtest, tier: full, run: DeepBugs}]
+  - name: minimizing
+    about: the sizes of minimized failures, and that they keep to their fault models
+    protects: docs/evidence.md#finding-bugs
+    changes:
+      - internal/search/restage, or search.Minimize
+    level: soak
+    minutes: 8
+    steps:
+      - {test: ./cmd/command, tier: full, run: Figure8Shrinks|MinimizedBugs}
+      - {test: ./sim/simtest, tier: full, run: Figure8Shrinks|MinimizedRunsKeep}
+      - {test: ./internal/hunt, tier: full, run: MinimizedRunsKeep}
   - name: disguises
     about: the published protocols with unrelated timers, and other changes that must not affect the verdict
     protects: docs/evidence.md#finding-bugs
