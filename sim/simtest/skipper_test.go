@@ -1,0 +1,57 @@
+package simtest
+
+import (
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"lightcone/internal/search/harness"
+	"lightcone/protocols/pingpong"
+	"lightcone/sim"
+)
+
+// screenedGames returns the verdicts and digests of the first seeds of a hunt, as its search runs them.
+func screenedGames(t *testing.T, check func(sim.View) error, o HuntOptions) (results [][2]uint64) {
+	h, err := newHunt(t, sim.Config{
+		Nodes:      2,
+		New:        func(sim.NodeID) sim.Process { return &pingpong.Process{Rounds: 10, Retry: 100 * time.Millisecond} },
+		Properties: []sim.Property{{Name: "goal", Mode: sim.Eventually, Check: check}},
+	}, o, harness.Request{})
+	require.NoError(t, err)
+	for seed := range uint64(30) {
+		a, err := h.hunter.execute(h.hunter.trialOf(seed), watch{isScreening: true})
+		require.NoError(t, err)
+		results = append(results, [2]uint64{uint64(a.res.Verdict), a.res.Digest})
+	}
+	return results
+}
+
+func TestSkippingLivenessChecksChangesNoRun(t *testing.T) {
+	var calls int
+	finished := func(v sim.View) error {
+		calls++
+		return pingpong.Properties()[1].Check(v)
+	}
+	want := screenedGames(t, finished, HuntOptions{Serial: true})
+	allCalls := calls
+	calls = 0
+	require.Equal(t, want, screenedGames(t, finished, HuntOptions{}))
+	require.Less(t, calls, allCalls/2)
+}
+
+func TestALivenessCheckThatKeepsStateLateSeesEveryStep(t *testing.T) {
+	type key struct{}
+	neverDown := func(v sim.View) error {
+		if v.Now() == 0 { // the first check hides the state
+			return errors.New("too early")
+		}
+		wasDown := v.Shared(key{}, func() any { return new(bool) }).(*bool)
+		if *wasDown = *wasDown || !v.Up(0); *wasDown {
+			return errors.New("n0 was down")
+		}
+		return nil
+	}
+	require.Equal(t, screenedGames(t, neverDown, HuntOptions{Serial: true}), screenedGames(t, neverDown, HuntOptions{}))
+}
