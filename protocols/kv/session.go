@@ -22,15 +22,32 @@ type session struct {
 
 // register opens a session. A duplicate registration returns the session that the first one opened.
 func (s *Store) register(client sim.NodeID, request uint64) uint64 {
+	s.updateIndex()
 	s.sweep()
-	for i := range s.sessions {
-		if k := &s.sessions[i]; k.client == client && k.request == request {
-			return k.number
-		}
+	if number, ok := s.openedBy(registration{client, request}); ok {
+		return number
 	}
 	s.sessions = append(s.sessions, session{number: s.applied, client: client, request: request})
-	s.use(&s.sessions[len(s.sessions)-1], 0, Result{})
-	return s.applied
+	k := &s.sessions[len(s.sessions)-1]
+	s.use(k, 0, Result{})
+	if s.index != nil {
+		s.addToIndex(k)
+	}
+	return k.number
+}
+
+// openedBy returns the number of the session that a registration has opened.
+func (s *Store) openedBy(r registration) (number uint64, ok bool) {
+	if s.index != nil {
+		number, ok = s.index.numbers[r]
+		return number, ok
+	}
+	for i := range s.sessions {
+		if k := &s.sessions[i]; k.client == r.client && k.request == r.request {
+			return k.number, true
+		}
+	}
+	return 0, false
 }
 
 // belongsTo reports whether a client may use the session. The check is needed because a primary that has lost a
@@ -87,6 +104,10 @@ func (s *Store) expired(k *session) bool { return s.expiry > 0 && s.now.Sub(k.us
 
 // sweep deletes expired sessions.
 func (s *Store) sweep() {
+	if s.index != nil {
+		s.sweepByIndex()
+		return
+	}
 	s.sessions = slices.DeleteFunc(s.sessions, func(k session) bool {
 		if s.expired(&k) {
 			s.sum -= k.print

@@ -22,6 +22,8 @@ type Store struct {
 	sum      uint64    `summary:"-"` // sum of the hashes of all cells and sessions
 	lazy     bool      `summary:"-"` // Hash has not been called yet, so the hashes and sum are invalid; see HashLazily
 	forgot   bool      // the store lost its sessions and treats an unknown session as new
+
+	index *sessionIndex `summary:"-" explore:"-"` // nil until a registration finds the table large
 }
 
 // cell is the value of a key.
@@ -151,6 +153,7 @@ func (s *Store) rehash() {
 func (s *Store) Clone() *Store {
 	c := *s
 	c.data, c.sessions = maps.Clone(s.data), slices.Clone(s.sessions)
+	c.index = nil
 	return &c
 }
 
