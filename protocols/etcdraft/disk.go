@@ -7,6 +7,7 @@ import (
 	etcd "go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
 
+	"lightcone/protocols/internal/fifo"
 	"lightcone/sim"
 )
 
@@ -133,7 +134,7 @@ func (p *Process) settle(env *sim.Env) bool {
 // finish completes the oldest write and sends its responses.
 func (p *Process) finish(env *sim.Env) {
 	w := p.disk.queue[0]
-	p.disk.queue = slices.Delete(p.disk.queue, 0, 1) // the queue is short, and keeps its memory
+	p.disk.queue = fifo.Drop(p.disk.queue, 1)
 	if r := w.record; r != nil {
 		p.disk.hard = r.Hard
 		if r.Snapshot != nil {

@@ -3,6 +3,7 @@ package raft
 import (
 	"slices"
 
+	"lightcone/protocols/internal/fifo"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
 )
@@ -47,7 +48,7 @@ func (p *Process) dropOldFollowerReads(env *sim.Env) {
 	r := &p.followerReads
 	for len(r.list) > 0 && env.Now().Sub(r.list[0].since) > p.cfg.ElectionMax {
 		env.Send(r.list[0].client, kv.Reply{ID: r.list[0].request, Status: kv.Unavailable})
-		r.list = slices.Delete(r.list, 0, 1)
+		r.list = fifo.Drop(r.list, 1)
 	}
 }
 
