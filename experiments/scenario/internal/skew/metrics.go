@@ -49,11 +49,6 @@ func (w *Watch) Metrics() (list []declare.Measure) {
 	}
 	maxSkew := w.metric(maxSkewName, w.totals.maxSkew)
 	maxError := w.metric(maxErrorName, w.totals.maxError)
-	if w.sampled {
-		maxSkew.Above = true
-		maxError.Above = true
-		maxSkew.Note = "the clock metrics come from samples, because too many clocks changed too often to examine every change"
-	}
 	if w.cfg.Synchronized {
 		list = append(list, w.onceSynced(result.SyncedSkewName, w.totals.maxSyncedSkew))
 		list = append(list, w.onceSynced(syncedErrorName, w.totals.maxSyncedError))
@@ -74,9 +69,7 @@ func (w *Watch) onceSynced(name string, ns float64) declare.Measure {
 	if w.synced == sim.Never {
 		return declare.Plain(name, "ms", math.NaN(), 0)
 	}
-	m := w.metric(name, ns)
-	m.Above = w.sampled
-	return m
+	return w.metric(name, ns)
 }
 
 func (w *Watch) meanSkew() float64 {

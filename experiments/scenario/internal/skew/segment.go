@@ -28,6 +28,15 @@ func (s segment) errorOf(node int, fraction float64) float64 {
 	return s.start[node] + float64(fraction*s.gain(node))
 }
 
+// errors returns the error of each node at a position.
+func (s segment) errors(fraction float64) []float64 {
+	errors := make([]float64, len(s.start))
+	for node := range errors {
+		errors[node] = s.errorOf(node, fraction)
+	}
+	return errors
+}
+
 func (s segment) point(fraction float64) point {
 	p := point{at: interpolate(s.from, s.to, fraction), lowest: math.Inf(1), highest: math.Inf(-1)}
 	for node := range s.start {

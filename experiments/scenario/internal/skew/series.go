@@ -20,18 +20,11 @@ type series struct {
 	thinned bool
 }
 
-// add appends p, which lies at the given fraction of a segment, unless it repeats the last row.
-func (s *series) add(p point, in segment, fraction float64) {
-	next := row{point: p}
-	if len(in.start) <= maxColumns {
-		next.errors = make([]float64, len(in.start))
-		for node := range next.errors {
-			next.errors[node] = in.errorOf(node, fraction)
-		}
-	}
+// add appends a row, unless it repeats the last one.
+func (s *series) add(next row) {
 	if len(s.rows) > 0 {
 		last := s.rows[len(s.rows)-1]
-		if last.point == p && slices.Equal(last.errors, next.errors) {
+		if last.point == next.point && slices.Equal(last.errors, next.errors) {
 			return
 		}
 	}

@@ -28,11 +28,6 @@ type Config struct {
 }
 
 const (
-	// If n clocks synchronize, reading all of them at each correction takes n² readings per round. A run therefore
-	// has a budget of readings, which each change increases. Changes beyond the budget are not examined.
-	initialBudget   = 20_000_000
-	budgetPerChange = 64
-
 	// gridRows is the number of evenly spaced readings, which make the table useful even if no clock ever changes.
 	// Worlds with more than maxGridNodes nodes do without them.
 	gridRows     = 100
@@ -49,10 +44,10 @@ type Watch struct {
 	errors []float64 // by node: the error at that time, in ns
 	spare  []float64 // a buffer for the next reading
 
-	budget  int
-	sampled bool // some changes were not examined
+	deferred *deferred // nil in a world of at most maxColumns nodes, whose table needs every clock at every change
 
 	corrected map[sim.NodeID]bool // the clocks that synchronization has corrected
+	latest    sim.Time            // the latest of their first corrections
 	synced    sim.Time            // when the last clock completed its first correction; sim.Never until then
 	slewEnds  []sim.Time          // by node, with Config.Slews: when its latest correction is complete, or 0
 
@@ -67,7 +62,6 @@ func NewWatch(cfg Config) *Watch {
 	cfg.Steps = slices.Sorted(slices.Values(cfg.Steps))
 	return &Watch{
 		cfg:       cfg,
-		budget:    initialBudget,
 		corrected: map[sim.NodeID]bool{},
 		synced:    sim.Never,
 		totals:    totals{limit: float64(cfg.Limit), reached: sim.Never},
@@ -75,8 +69,15 @@ func NewWatch(cfg Config) *Watch {
 	}
 }
 
+// clockView is the part of sim.View that a Watch reads.
+type clockView interface {
+	Now() sim.Time
+	Nodes() int
+	WallClock(sim.NodeID) sim.WallClock
+}
+
 // Start reads the clocks of a world that has not run yet.
-func (w *Watch) Start(v sim.View) {
+func (w *Watch) Start(v clockView) {
 	for id := range sim.NodeID(v.Nodes()) {
 		w.clocks = append(w.clocks, v.WallClock(id))
 	}
@@ -84,6 +85,9 @@ func (w *Watch) Start(v sim.View) {
 	w.spare = make([]float64, v.Nodes())
 	if w.cfg.Slews {
 		w.slewEnds = make([]sim.Time, v.Nodes())
+	}
+	if v.Nodes() > maxColumns {
+		w.deferred = newDeferred(v.Nodes())
 	}
 	w.read(w.errors, 0)
 }
@@ -120,6 +124,11 @@ func (w *Watch) onNote(e *sim.Event) {
 	if correction.Slewed || correction.Rate != 0 { // the rate changes without an event of its own
 		w.changed = append(w.changed, e.Node)
 	}
+	if w.cfg.Slews {
+		if end := w.slewEnds[e.Node]; 0 < end && end <= e.Time { // this slew came first, but no reading has noticed its end
+			w.markCorrected(e.Node, end)
+		}
+	}
 	if !correction.Slewed && w.markCorrected(e.Node, e.Time) {
 		w.changed = append(w.changed, e.Node) // a segment must end here, even if the correction is zero
 	}
@@ -131,37 +140,39 @@ func (w *Watch) markCorrected(id sim.NodeID, at sim.Time) (isLast bool) {
 		return false
 	}
 	w.corrected[id] = true
+	w.latest = max(w.latest, at) // the ends of deferred slews are noted out of order
 	followers := len(w.clocks) - 1
 	if w.cfg.AdjustsServer {
 		followers++
 	}
 	if len(w.corrected) == followers {
-		w.synced = at
+		w.synced = w.latest
 	}
 	return w.synced == at
 }
 
-// Stepped follows the old clocks up to now, and then replaces those that the step changed.
+// Stepped takes note of the clocks that the step changed.
 func (w *Watch) Stepped(v sim.View) {
-	if len(w.changed) == 0 {
-		return
+	if len(w.changed) > 0 {
+		w.replaceChanged(v)
 	}
+}
+
+// replaceChanged follows the old clocks up to now, and then replaces those that have changed.
+func (w *Watch) replaceChanged(v clockView) {
 	now := v.Now()
 	w.followSchedule(now)
-	w.budget += budgetPerChange
-	switch {
-	case w.at == now: // the clocks were already read at this instant
-	case w.budget >= len(w.clocks):
-		w.budget -= len(w.clocks)
+	if w.deferred == nil || w.deferred.isFull() {
 		w.follow(now)
-	default:
-		w.sampled = true
 	}
 	for _, id := range w.changed {
-		w.clocks[id] = v.WallClock(id)
+		next := v.WallClock(id)
 		if w.at == now {
-			w.errors[id] = errorAt(w.clocks[id], now)
+			w.errors[id] = errorAt(next, now)
+		} else {
+			w.deferChange(id, next, now)
 		}
+		w.clocks[id] = next
 		if w.cfg.Slews {
 			w.noteSlew(id, now)
 		}
@@ -172,15 +183,16 @@ func (w *Watch) Stepped(v sim.View) {
 // noteSlew schedules a reading for the end of a clock's slew.
 func (w *Watch) noteSlew(id sim.NodeID, now sim.Time) {
 	end := w.clocks[id].(interface{ SlewEnd() sim.Time }).SlewEnd()
-	w.slewEnds[id] = end
 	if 0 < end && end <= now { // there was nothing to correct
 		w.markCorrected(id, now)
+		end = 0
 	}
+	w.slewEnds[id] = end
 }
 
 // Finish follows the clocks to the end of the run.
-func (w *Watch) Finish(end sim.View) {
-	w.Stepped(end) // a failure may have interrupted the last step
+func (w *Watch) Finish(end clockView) {
+	w.replaceChanged(end) // a failure may have interrupted the last step
 	w.followSchedule(end.Now())
 	w.follow(end.Now())
 	// A clock may have jumped at the last instant.
@@ -208,9 +220,11 @@ func (w *Watch) nextReading() sim.Time {
 	if i, _ := slices.BinarySearch(w.cfg.Steps, w.at+1); i < len(w.cfg.Steps) {
 		next = min(next, w.cfg.Steps[i])
 	}
-	for _, end := range w.slewEnds {
-		if end > w.at {
-			next = min(next, end)
+	if w.deferred == nil {
+		for _, end := range w.slewEnds {
+			if end > w.at {
+				next = min(next, end)
+			}
 		}
 	}
 	if every := w.cfg.Walk; every > 0 {
@@ -239,7 +253,12 @@ func (w *Watch) follow(to sim.Time) {
 	} else {
 		w.read(w.spare, to)
 	}
-	w.add(segment{from: w.at, to: to, start: w.errors, end: w.spare})
+	s := segment{from: w.at, to: to, start: w.errors, end: w.spare}
+	if w.deferred != nil {
+		w.addDeferred(s)
+	} else {
+		w.add(s)
+	}
 	w.at = to
 	w.errors, w.spare = w.spare, w.errors
 	if jumps {
@@ -250,15 +269,23 @@ func (w *Watch) follow(to sim.Time) {
 // add records a segment, which lies entirely before or after the end of the warm-up.
 func (w *Watch) add(s segment) {
 	for _, fraction := range s.corners() {
-		p := s.point(fraction)
-		w.totals.add(p, s.from >= w.cfg.WarmUp)
-		if s.from >= max(w.synced, w.cfg.WarmUp) {
-			w.totals.maxSyncedSkew = max(w.totals.maxSyncedSkew, p.skew())
-			w.totals.maxSyncedError = max(w.totals.maxSyncedError, p.highest, -p.lowest)
+		var errors []float64
+		if w.cfg.Series && len(s.start) <= maxColumns {
+			errors = s.errors(fraction)
 		}
-		if w.cfg.Series {
-			w.series.add(p, s, fraction)
-		}
+		w.addPoint(s.point(fraction), s.from, errors)
+	}
+}
+
+// addPoint records a point of a period that starts at from. errors is the point's row in the table, or nil.
+func (w *Watch) addPoint(p point, from sim.Time, errors []float64) {
+	w.totals.add(p, from >= w.cfg.WarmUp)
+	if from >= max(w.synced, w.cfg.WarmUp) {
+		w.totals.maxSyncedSkew = max(w.totals.maxSyncedSkew, p.skew())
+		w.totals.maxSyncedError = max(w.totals.maxSyncedError, p.highest, -p.lowest)
+	}
+	if w.cfg.Series {
+		w.series.add(row{p, errors})
 	}
 }
 
