@@ -207,7 +207,7 @@ func TestExitCodes(t *testing.T) {
 		{"bugs without tries", []string{"bugs", "kv", "--tries", "0"}, exitUsage, "--tries is 0, want at least 1"},
 		{"bugs with fewer runs than none", []string{"bugs", "kv", "--runs", "-1"}, exitUsage, "--runs is -1, want 0 or more"},
 		{"no repro", []string{"replay", "none.json"}, exitUsage, "none.json"},
-		{"bad repro", []string{"replay", "small.yaml"}, exitUsage, "small.yaml:1:1: $.digest: got nothing"},
+		{"bad repro", []string{"replay", "small.yaml"}, exitUsage, "small.yaml: got a file without the format"},
 		{"unknown list", []string{"list", "protocol"}, exitUsage, `the topic is "protocol", want one of protocols, models`},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"bytes"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -86,6 +87,9 @@ var reproSchema = sync.OnceValue(func() *document.Schema { return document.Compi
 
 // ReadRepro parses a repro strictly. name is the file name used in errors.
 func (c *Catalog) ReadRepro(name string, data []byte) (*Repro, error) {
+	if got := otherThanRepro(data); got != "" && len(data) <= MaxReproSize { // the parser reports a larger file's size
+		return nil, document.Problems{{File: name, Got: got, Want: "a repro.json written by run or hunt"}}
+	}
 	root, problems := document.ParseWithin(name, data, MaxReproSize)
 	if root == nil {
 		return nil, problems.Sorted()
@@ -108,6 +112,18 @@ func (c *Catalog) ReadRepro(name string, data []byte) (*Repro, error) {
 		r.Hunt.Set = origin.WithDefaults(r.Version, r.Source, r.Hunt.Set)
 	}
 	return r, nil
+}
+
+// otherThanRepro describes a file that cannot be a repro, and returns "" for one that may be. It spares a large file the
+// YAML parser, which needs a hundred times the file's size in memory.
+func otherThanRepro(data []byte) string {
+	switch {
+	case bytes.HasPrefix(data, []byte(`{"lightcone":`)):
+		return "a trace"
+	case !bytes.Contains(data, []byte("lightcone repro")): // any version, so that the schema can name a wrong one
+		return fmt.Sprintf("a file without the format %q", ReproFormat)
+	}
+	return ""
 }
 
 // check validates what the schema cannot express.

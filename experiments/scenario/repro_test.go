@@ -74,6 +74,24 @@ func TestReproErrors(t *testing.T) {
 	require.ErrorContains(t, err, fmt.Sprintf("want at most %d", MaxReproSize))
 }
 
+// Parsing would allocate for every token.
+func TestOtherFileIsRefusedWithoutParsing(t *testing.T) {
+	for _, c := range []struct{ name, line, want string }{
+		{"trace.jsonl", `{"lightcone":1,"scenario":"lightcone repro 1"}` + "\n", "got a trace, want a repro.json"},
+		{"runs.csv", "1,2,3\n", "got a file without the format"},
+		{"history.jsonl", `{"client":1,"invoke":2}` + "\n", "got a file without the format"},
+		{"zeros", "\x00", "got a file without the format"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			data := bytes.Repeat([]byte(c.line), 10_000)
+			var err error
+			allocations := testing.AllocsPerRun(10, func() { _, err = known.ReadRepro(c.name, data) })
+			require.ErrorContains(t, err, c.want)
+			require.Less(t, allocations, 1000.0)
+		})
+	}
+}
+
 // An invalid scenario is rejected in a repro just as it is in a scenario file.
 func TestReproOfABadScenario(t *testing.T) {
 	r := executed(t, planned(t, chatter, "duration=100ms")).Repro()
