@@ -57,6 +57,10 @@ type disk struct {
 	// stable need not search a queue that grows while the disk hangs.
 	replaced []uint64 `summary:"-"`
 
+	// examined counts the writes at the front of the queue that issue has dealt with. Without it, every handler would scan
+	// the backlog of a stalled disk.
+	examined int `summary:"-" explore:"-"`
+
 	syncs []uint64 `summary:"-"` // the number of the last record of each sync in flight, in order
 
 	checkpoints uint64 `summary:"-"` // checkpoints started so far
@@ -135,6 +139,7 @@ func (p *Process) settle(env *sim.Env) bool {
 func (p *Process) finish(env *sim.Env) {
 	w := p.disk.queue[0]
 	p.disk.queue = fifo.Drop(p.disk.queue, 1)
+	p.disk.examined = max(p.disk.examined-1, 0)
 	if r := w.record; r != nil {
 		p.disk.hard = r.Hard
 		if r.Snapshot != nil {
@@ -163,8 +168,8 @@ func (p *Process) issue(env *sim.Env) {
 		return
 	}
 	issued := false
-	for i := range p.disk.queue {
-		if w := &p.disk.queue[i]; w.record != nil && w.number == 0 {
+	for ; p.disk.examined < len(p.disk.queue); p.disk.examined++ {
+		if w := &p.disk.queue[p.disk.examined]; w.record != nil {
 			w.number = p.disk.next
 			p.disk.next++
 			env.Persist(recordKey(w.number), *w.record)
