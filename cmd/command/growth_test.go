@@ -7,6 +7,8 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -14,6 +16,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/cmd/internal/cli"
+	"lightcone/experiments"
 	"lightcone/protocols/pingpong"
 	"lightcone/sim"
 	"lightcone/sim/live"
@@ -39,6 +43,8 @@ type growingJob struct {
 	exit    int                       // the exit code, if the job is not meant to pass
 	file    string                    // the input's name
 	text    func(n int) string        // its contents
+
+	inChildren bool // child processes do the work, so the job is measured by real time
 }
 
 var growingJobs = []growingJob{
@@ -46,9 +52,12 @@ var growingJobs = []growingJob{
 	{name: "run/nodes", size: 20000, command: "run idle --duration 1s --nodes {n}"},
 	{name: "run/clients", size: 1000, command: "run raft --duration 3s --clients {n}"},
 	{name: "run/ntp", size: 50000, command: "run idle --nodes 10 --drift 50ppm --set clocks.sync=ntp --duration {n}s"},
+	{name: "run/slew/ntp", size: 3000, command: slewing + "ntp"},
+	{name: "run/slew/berkeley", size: 3000, command: slewing + "berkeley"},
 	{name: "run/commit-wait", size: 3000, command: "run commit-wait --set params.transactions={n} --duration 1h"},
 	{name: "run/faults", size: 3000, command: "run a.yaml", file: "a.yaml", text: manyFaults},
 	{name: "replay", size: 600, setup: "run raft --duration {n}s -o made", command: "replay made/repro.json"},
+	{name: "replay/no-repro", size: 300, setup: "run quorum --duration {n}s -o made", command: "replay made/trace.jsonl", exit: exitUsage},
 	{name: "trace", size: 100, command: "trace raft --duration {n}s -o a.html"},
 	{name: "compare", size: 100, command: "compare quorum raft --duration 10s --seeds {n} --workers 1"},
 	{name: "sweep/seeds", size: 20000, command: "sweep pingpong --seeds {n} --workers 1"},
@@ -63,10 +72,10 @@ var growingJobs = []growingJob{
 	{name: "stress/services", size: 30, command: "stress a.yaml --workers 1", file: "a.yaml", text: fanOfServices},
 	{name: "hunt/runs", size: 500, command: "hunt raft --runs {n} --workers 1"},
 	{name: "hunt/faults", size: 300, command: "hunt a.yaml --workers 1", file: "a.yaml", text: manyFaults, exit: exitFailed},
-	{name: "mutate", size: 20, dir: module, setup: "mutate ./lock --mutants 1", command: "mutate ./lock --mutants {n}"},
-	{name: "test", size: 2000, file: "a_test.go", dir: plainModule, text: sleepingTest, setup: "test . --runs 2 -o made",
+	{name: "mutate", size: 20, inChildren: true, dir: module, setup: "mutate ./lock --mutants 1", command: "mutate ./lock --mutants {n}"},
+	{name: "test", size: 2000, inChildren: true, file: "a_test.go", dir: plainModule, text: sleepingTest, setup: "test . --runs 2 -o made",
 		command: "test . --runs {n} -o made"},
-	{name: "maelstrom", size: 200, file: "echo.py", text: echoNode,
+	{name: "maelstrom", size: 200, inChildren: true, file: "echo.py", text: echoNode,
 		command: "maelstrom test -w echo --bin ./echo.py --rate 50 --time-limit {n}"},
 	{name: "tolerates", size: 300_000, command: "tolerates two-phase-commit --events {n}"},
 	{name: "explore", size: 50_000, command: "explore paxos --crashes 1 --losses 2 --states {n}", exit: exitUndecided},
@@ -74,6 +83,52 @@ var growingJobs = []growingJob{
 	{name: "import", size: 20000, command: "import a.jsonl -o a.yaml", file: "a.jsonl", text: manyTraces},
 	{name: "availability/parts", size: 10000, command: "availability majority({n}*node(mttf=1000h,mttr=1h))"},
 	{name: "availability/diagram", size: 2000, command: "availability a.txt", file: "a.txt", text: longSeries},
+}
+
+const slewing = "run idle --nodes {n} --duration 2m --drift -50ppm..50ppm --data-only " +
+	"--set clocks.sync.every=10s --set clocks.sync.slew=500ppm --set clocks.sync.method="
+
+// storeJobs returns long outages and stalls for every store. Their clients keep sending, so a backlog grows with the
+// length of the fault, and the store must work it off afterward.
+func storeJobs() (jobs []growingJob) {
+	for _, p := range experiments.Catalog().Protocols() {
+		if !p.Serves || p.Name == "services" { // services are no store
+			continue
+		}
+		nodes := 3
+		servers := []string{"0", "1", "2"}
+		switch p.Name {
+		case "kv", "overload":
+			nodes = 1
+			servers = servers[:1]
+		case "chain-replication":
+			nodes = 4 // the last one is the master
+		}
+		add := func(name, fault string, targets ...string) {
+			text := func(n int) string {
+				return fmt.Sprintf("protocol: %s\nnodes: %d\n", p.Name, nodes) + longFault(fault, targets, n)
+			}
+			jobs = append(jobs, growingJob{name: name + "/" + p.Name, size: 300, command: "run a.yaml --data-only", file: "a.yaml", text: text})
+		}
+		add("outage", "crash", servers[:len(servers)/2+1]...)
+		if slices.Contains(p.Roles, "follower") { // a leader that survives may go on appending to its log
+			add("lone-leader", "crash", "follower", "follower")
+		}
+		if p.Name != "chain-replication" { // it has no disk, and assumes that no node pauses
+			add("stall", "disk-full", servers...)
+		}
+	}
+	return jobs
+}
+
+// longFault returns the settings of a run in which each target has a fault for n seconds. The times before and after the
+// fault grow in proportion. The clients keep their defaults, so they retry and open sessions.
+func longFault(kind string, targets []string, n int) string {
+	return fmt.Sprintf("duration: %dms\nnetwork: 1ms\ndisk: {latency: 1ms}\n", 1400*n) +
+		"clients: {count: 3, workload: {rate: 20/s}}\nfaults:\n" +
+		repeated(len(targets), func(i int) string {
+			return fmt.Sprintf("  - {kind: %s, node: %s, at: %dms, for: %ds}", kind, targets[i], 100*n, n)
+		})
 }
 
 func manyValues(n int) string {
@@ -176,9 +231,20 @@ func (j growingJob) elapsed(b *testing.B, n int) time.Duration {
 	for line := range strings.FieldsFuncSeq(j.setup, func(r rune) bool { return r == ';' }) {
 		run(line)
 	}
-	start := time.Now()
-	run(j.command)
-	return time.Since(start)
+	if j.inChildren {
+		start := time.Now()
+		run(j.command)
+		return time.Since(start)
+	}
+	return cpuTimeOf(func() { run(j.command) })
+}
+
+// cpuTimeOf measures f by CPU time, which depends less than real time on what else the machine does.
+func cpuTimeOf(f func()) time.Duration {
+	runtime.GC() // earlier jobs must pay for their own garbage
+	start := cli.CPUTime()
+	f()
+	return cli.CPUTime() - start
 }
 
 // elapsedInSimtest runs a test of a protocol that has n rounds.
@@ -188,9 +254,7 @@ func elapsedInSimtest(b *testing.B, n int) time.Duration {
 		New:        func(sim.NodeID) sim.Process { return &pingpong.Process{Rounds: n, Retry: 50 * time.Millisecond} },
 		Properties: pingpong.Properties(),
 	}
-	start := time.Now()
-	simtest.Run(b, cfg, simtest.Options{Runs: 20})
-	return time.Since(start)
+	return cpuTimeOf(func() { simtest.Run(b, cfg, simtest.Options{Runs: 20}) })
 }
 
 // scribe stores each message under many keys, so that the disk's syncs do not hide the other work. It then sends the
@@ -249,7 +313,8 @@ func (s scribe) elapsed(b *testing.B, n int) time.Duration {
 	return time.Since(start)
 }
 
-// BenchmarkGrowth reports how many times longer each job takes for a large input than for a tenth of it.
+// BenchmarkGrowth reports how many times longer each job takes for a large input than for a tenth of it. That is
+// CPU time, except for live nodes and for jobs in child processes. The ratio should be at most 12.
 func BenchmarkGrowth(b *testing.B) {
 	compare := func(name string, size int, elapsed func(*testing.B, int) time.Duration) {
 		b.Run(name, func(b *testing.B) {
@@ -262,7 +327,7 @@ func BenchmarkGrowth(b *testing.B) {
 			b.ReportMetric(float64(large)/float64(small), "large/tenth")
 		})
 	}
-	for _, j := range growingJobs {
+	for _, j := range slices.Concat(growingJobs, storeJobs()) {
 		compare(j.name, j.size, j.elapsed)
 	}
 	compare("simtest", 20000, elapsedInSimtest)
