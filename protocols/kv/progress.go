@@ -37,6 +37,7 @@ type clientProgress struct {
 	isExcused     bool            // its workload had too few operations left
 	pending       map[uint64]Kind // by the operation's ID
 	reads, writes outcomes
+	stuck         *stuckClient // see stuckAt
 }
 
 // outcomes counts the operations of one kind.
@@ -135,11 +136,19 @@ func (p *clientProgress) missing() error {
 	case onlyReads || onlyWrites:
 		return nil
 	case p.writes.succeeded == 0 && (p.writes.begun > 0 || p.reads.succeeded > 0):
-		return stuckClient{p.client.self, "write"}
+		return p.stuckAt("write")
 	case p.reads.succeeded == 0:
-		return stuckClient{p.client.self, "read"}
+		return p.stuckAt("read")
 	}
 	return nil
+}
+
+// stuckAt returns the same error for as long as it applies, since every step asks for it.
+func (p *clientProgress) stuckAt(operation string) error {
+	if p.stuck == nil || p.stuck.operation != operation {
+		p.stuck = &stuckClient{p.client.self, operation}
+	}
+	return p.stuck
 }
 
 // stuckClient describes a client without progress. It is formatted only if the run ends that way.

@@ -12,13 +12,17 @@ import (
 	"lightcone/sim"
 )
 
-// screenedGames returns the verdicts and digests of the first seeds of a hunt, as its search runs them.
-func screenedGames(t *testing.T, check func(sim.View) error, o HuntOptions) (results [][2]uint64) {
-	h, err := newHunt(t, sim.Config{
+func games(goal func(sim.View) error) sim.Config {
+	return sim.Config{
 		Nodes:      2,
 		New:        func(sim.NodeID) sim.Process { return &pingpong.Process{Rounds: 10, Retry: 100 * time.Millisecond} },
-		Properties: []sim.Property{{Name: "goal", Mode: sim.Eventually, Check: check}},
-	}, o, harness.Request{})
+		Properties: []sim.Property{{Name: "goal", Mode: sim.Eventually, Check: goal}},
+	}
+}
+
+// screenedGames returns the verdicts and digests of the first seeds of a hunt, as its search runs them.
+func screenedGames(t *testing.T, check func(sim.View) error, o HuntOptions) (results [][2]uint64) {
+	h, err := newHunt(t, games(check), o, harness.Request{})
 	require.NoError(t, err)
 	for seed := range uint64(30) {
 		a, err := h.hunter.execute(h.hunter.trialOf(seed), watch{isScreening: true})
@@ -54,4 +58,14 @@ func TestALivenessCheckThatKeepsStateLateSeesEveryStep(t *testing.T) {
 		return nil
 	}
 	require.Equal(t, screenedGames(t, neverDown, HuntOptions{Serial: true}), screenedGames(t, neverDown, HuntOptions{}))
+}
+
+func TestALivenessCheckThatPanicsOnlyDuringTheFaultsFailsTheHunt(t *testing.T) {
+	readsCrashedNode := func(v sim.View) error {
+		_ = v.Process(1).(*pingpong.Process)
+		return nil
+	}
+	h, err := newHunt(&fakeT{name: "TestHunt"}, games(readsCrashedNode), HuntOptions{Events: smallBudget}, harness.Request{})
+	require.NoError(t, err)
+	require.ErrorContains(t, h.run(), "interface conversion")
 }
