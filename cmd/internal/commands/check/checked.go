@@ -292,7 +292,7 @@ func (c *command) printCheckedFile(f *checked) {
 }
 
 func (c *command) printVerdict(f *checked, v *verdict) {
-	fmt.Fprintf(c.Out, "  %-9s %s: %s\n", v.Verdict, v.Name, v.Detail)
+	fmt.Fprintf(c.Out, "  %-9s %s: %s\n", v.Verdict, v.Name, strings.ReplaceAll(v.Detail, "\n", "\n    "))
 	if v.Explanation != "" {
 		fmt.Fprintln(c.Out)
 		for line := range strings.SplitSeq(strings.TrimRight(v.Explanation, "\n"), "\n") {
