@@ -1,8 +1,6 @@
 package untimed
 
 import (
-	"log"
-	"log/slog"
 	"reflect"
 	"time"
 
@@ -67,7 +65,8 @@ func (c *copier) skips(v reflect.Value) bool {
 	case "testing", "os", "context":
 		c.hasFunction = true
 	}
-	isLogger := t == reflect.TypeFor[log.Logger]() || t == reflect.TypeFor[slog.Logger]()
+	// The loggers are recognized by name, since every user of simtest would have to compile their packages.
+	isLogger := t.Name() == "Logger" && (t.PkgPath() == "log" || t.PkgPath() == "log/slog")
 	return c.hasFailed() || isLogger
 }
 
