@@ -6,11 +6,11 @@
 package mutant
 
 import (
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"flag"
 	"fmt"
-	"net/url"
 	"os"
 	"path/filepath"
 	"sync"
@@ -118,7 +118,8 @@ var calls = map[string]int{}
 // Begin must be called once for each hunt.
 func (j *Job) Begin(t testing.TB) *Call {
 	calls[t.Name()]++
-	name := url.QueryEscape(fmt.Sprint(t.Name(), " ", calls[t.Name()]))
+	// The name of a test may have slashes, and may be too long for a file.
+	name := fmt.Sprintf("%x-%d", sha256.Sum256([]byte(t.Name())), calls[t.Name()])
 	return &Call{Job: j, test: t.Name(), record: filepath.Join(j.Records, name)}
 }
 

@@ -1,14 +1,15 @@
 package mutant
 
 import (
-	"encoding/gob"
+	"encoding/json"
 	"errors"
 	"math"
 	"os"
 	"slices"
 )
 
-// record is what a hunt has done with the original code.
+// record is what a hunt has done with the original code. It is saved as JSON, which would change a string that is not valid UTF-8,
+// so the values in Endings must come from describe.
 type record struct {
 	Digests []uint64 // one for each seed
 	Acting  []byte   // for each seed, a bit for each mutant that would act in it
@@ -84,21 +85,20 @@ func (c *Call) Record(h Hunt) (passed bool, err error) {
 func isPowerOfTwo(n int) bool { return n&(n-1) == 0 }
 
 func (r *record) write(name string) error {
-	file, err := os.Create(name)
+	data, err := json.Marshal(r)
 	if err != nil {
 		return err
 	}
-	return errors.Join(gob.NewEncoder(file).Encode(r), file.Close())
+	return os.WriteFile(name, data, 0o666)
 }
 
 func readRecord(name string) (*record, error) {
-	file, err := os.Open(name)
+	data, err := os.ReadFile(name)
 	if err != nil {
 		return nil, err
 	}
-	defer file.Close()
 	r := &record{}
-	return r, gob.NewDecoder(file).Decode(r)
+	return r, json.Unmarshal(data, r)
 }
 
 // seedsOf returns the positions of the seeds in which a mutant acts.
