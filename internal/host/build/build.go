@@ -51,6 +51,8 @@ type Binary struct {
 	Path string
 	Hash string // of the file, which also depends on the platform and on where the source is
 	*Inputs
+
+	tools *Toolchain // that has built it
 }
 
 // slowBuild is the time after which Request.Slow is called.
@@ -141,7 +143,7 @@ func (b *builder) attempt(ctx context.Context) (*Binary, error) {
 	cacheInHugePages(built, len(data))
 	hash := fmt.Sprintf("%.16x", sha256.Sum256(data))
 	folder, err := work.install(family+hash, family)
-	return &Binary{Path: filepath.Join(folder, name), Hash: hash, Inputs: inputs}, err
+	return &Binary{Path: filepath.Join(folder, name), Hash: hash, Inputs: inputs, tools: b.tools}, err
 }
 
 // compile runs the go command.

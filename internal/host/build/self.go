@@ -2,7 +2,7 @@ package build
 
 import (
 	"context"
-	"debug/buildinfo"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -31,7 +31,7 @@ func RunningTest(ctx context.Context, r Request) (*Binary, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot build the test with the simulated runtime: %w", err)
 	}
-	return binary, sameCode(self, binary.Path)
+	return binary, sameCode(ctx, self, binary)
 }
 
 var errNoBuildInfo = errors.New("the test binary has no build information: build it with go test")
@@ -53,8 +53,8 @@ func (r Request) like(self *debug.BuildInfo) Request {
 }
 
 // sameCode returns an error if the patched binary has another package or other dependencies than the running one.
-func sameCode(self *debug.BuildInfo, binary string) error {
-	built, err := buildinfo.ReadFile(binary)
+func sameCode(ctx context.Context, self *debug.BuildInfo, binary *Binary) error {
+	built, err := binary.buildInfo(ctx)
 	if err != nil {
 		return err
 	}
@@ -71,6 +71,17 @@ func sameCode(self *debug.BuildInfo, binary string) error {
 		}
 	}
 	return nil
+}
+
+// buildInfo asks the go command what a binary has recorded. With package debug/buildinfo, every user of simtest would have to
+// compile the readers of all executable formats.
+func (b *Binary) buildInfo(ctx context.Context) (*debug.BuildInfo, error) {
+	out, err := Output(b.tools.Go(ctx, "version", "-m", "-json", b.Path))
+	if err != nil {
+		return nil, err
+	}
+	info := &debug.BuildInfo{}
+	return info, json.Unmarshal(out, info)
 }
 
 // versionOf includes the release that replaces a module. The path of a directory depends on where the go command runs.
