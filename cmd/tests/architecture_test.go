@@ -123,6 +123,14 @@ func TestEngineIsStandardLibrary(t *testing.T) {
 	}
 }
 
+// The first go test of a module compiles all that simtest imports. Each of these packages would add a second or more to that.
+func TestSimtestAvoidsCostlyImports(t *testing.T) {
+	graph := imports(t)
+	for _, costly := range []string{"debug/buildinfo", "encoding/gob", "go/build", "log/slog", "net/url"} {
+		require.NotContains(t, graph["lightcone/sim/simtest"], costly)
+	}
+}
+
 // heavy lists the packages that a program must not link just to read and run a scenario, for example in a browser:
 // plots, fonts, PDF and images, Parquet, the formula language, templates, networking and big numbers.
 var heavy = regexp.MustCompile(`gonum\.org/v1/plot|/x/image|go-fonts|go-latex|fpdf|freetype|sbinet/gg|svgo|parquet|arrow|expr-lang|santhosh-tekuri|^image/|^(text|html)/template$|^net/http$|^math/big$`)

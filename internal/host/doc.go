@@ -5,7 +5,7 @@
 //
 // A package imports only those in later lines, and the engine. The engine imports none of them.
 //
-//	program           main packages as nodes: their commands, their reports and a whole run
+//	program           main packages as nodes: their binaries, their commands, their reports and a whole run
 //	workload          the built-in client
 //	swarm             the schedulers and file systems that a hunt tries
 //	minimize          shrinks a schedule of goroutines

@@ -11,6 +11,7 @@ import (
 
 	"lightcone/internal/host/build"
 	"lightcone/internal/host/huntshard"
+	"lightcone/internal/host/program"
 	"lightcone/internal/host/retest"
 	"lightcone/internal/search/harness"
 )
@@ -63,7 +64,7 @@ func (p *programs) add(ctx context.Context, sources []build.Source) error {
 		located := source
 		located.Dir = packageDir
 		located.Assertions = true
-		binary, err := build.Once(ctx, located, func() {
+		binary, err := program.Build(ctx, located, func() {
 			fmt.Fprintf(os.Stderr, "clustertest: building %s; later builds are cached\n", source.Package)
 		})
 		if err != nil {

@@ -1,9 +1,6 @@
 package patch
 
-import (
-	"go/build"
-	"strings"
-)
+import "strings"
 
 // This file has the flags of the go command that a patched standard library needs.
 
@@ -39,9 +36,10 @@ func (p Patch) LinkerFlags(listStandard func() ([]string, error)) (string, error
 	return always + " -X 'runtime.simStandardPackages= " + strings.Join(packages, " ") + " '", err
 }
 
-// ProgramFlags returns the flags that link package guest into a main package; see programEdits.
+// ProgramFlags returns the flags that link package guest into a main package; see programEdits. A target that is a file must
+// start with "./", since an import path may end in ".go" too.
 func ProgramFlags(target string) []string {
-	if strings.HasSuffix(target, ".go") && build.IsLocalImport(target) {
+	if strings.HasSuffix(target, ".go") && strings.HasPrefix(target, "./") {
 		target = "command-line-arguments"
 	}
 	return []string{"-cover", "-covermode=set", "-coverpkg=" + target}

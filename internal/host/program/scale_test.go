@@ -25,7 +25,7 @@ import (
 // chatter starts nodes that each send 50 messages a second to the others. mode is "chat" for HTTP, or "gossip" for UDP.
 func chatter(t *testing.T, mode string, nodes int) *Run {
 	tier.OnlyFull(t, "measures the machine")
-	binary, err := build.Once(t.Context(), build.Source{Package: "../../../sim/clustertest/testdata/actor"}, nil)
+	binary, err := Build(t.Context(), build.Source{Package: "../../../sim/clustertest/testdata/actor"}, nil)
 	require.NoError(t, err)
 	var names []string
 	for i := range nodes {

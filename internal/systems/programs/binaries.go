@@ -62,7 +62,7 @@ func (x *section) Code() ([]scenario.Code, error) {
 
 // compile builds a command. name says what it is for.
 func (b *binaries) compile(name string, c command) (hosted.Command, error) {
-	binary, err := build.Once(builds, c.source, func() { fmt.Fprintf(os.Stderr, "building %s from %s\n", name, c.source.Package) })
+	binary, err := hosted.Build(builds, c.source, func() { fmt.Fprintf(os.Stderr, "building %s from %s\n", name, c.source.Package) })
 	if err != nil {
 		return hosted.Command{}, fmt.Errorf("programs: %s: %w", name, err)
 	}

@@ -10,7 +10,6 @@ import (
 
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/host/build"
 	"lightcone/internal/host/kernel"
 	hosted "lightcone/internal/host/program"
 	"lightcone/internal/text/quote"
@@ -148,7 +147,7 @@ func (x *section) buildForDebugger(optimized string) (string, error) {
 	defer building.RUnlock()
 	source := built.sources[optimized]
 	source.Debug = true
-	binary, err := build.Once(builds, source, func() { fmt.Fprintf(os.Stderr, "building %s without optimizations\n", source.Package) })
+	binary, err := hosted.Build(builds, source, func() { fmt.Fprintf(os.Stderr, "building %s without optimizations\n", source.Package) })
 	if err != nil {
 		return "", fmt.Errorf("programs: %w", err)
 	}
