@@ -198,16 +198,21 @@ func clientsOf(t search.Trial) int {
 // resampled returns t with newly sampled faults from a time on. Outages in progress end as they would have.
 func resampled(t search.Trial, from sim.Time, seed uint64) (search.Trial, error) {
 	other, err := settingsOf(t).Scenario.DrawFaults(seed)
+	return withFaultsFrom(t, from, seed, other.Schedule()), err
+}
+
+// withFaultsFrom is like resampled, given the faults that the seed has sampled.
+func withFaultsFrom(t search.Trial, from sim.Time, seed uint64, sampled sim.Schedule) search.Trial {
 	all := search.Outages(t.Faults)
 	all = all[:search.Begun(all, from)]
-	later := search.Outages(other.Schedule())
+	later := search.Outages(sampled)
 	for i, o := range later[search.Begun(later, from):] {
 		if o[0].Time < t.Until {
 			all = append(all, adopted(t, o, seed+uint64(i)))
 		}
 	}
 	t.Faults = search.Merge(all...)
-	return t, err
+	return t
 }
 
 // adopted renames a fault copied from another run, so that its name does not clash with a fault in t.

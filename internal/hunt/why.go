@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"errors"
+	"sync"
 
 	"lightcone/experiments/result"
 	"lightcone/internal/draw/fallback"
@@ -16,6 +17,35 @@ type Why struct {
 	Odds  []Odds `json:"odds"`  // in time order; empty if the run was not branched
 	Event string `json:"event"` // the event at which the odds rise most; "" if the failure is likely from the start
 	Says  string `json:"says"`  // a summary for people; "" if there is nothing to report
+}
+
+// branching is the system for the branches of one run. The branches at every moment have the same few seeds, and sampling a seed's
+// faults for the whole scenario costs more than a short run, so branching samples them only once.
+type branching struct {
+	editing
+	sampled *sync.Map // a sim.Schedule for each seed
+}
+
+// Traits implements search.System.
+func (b branching) Traits(t search.Trial) search.Traits {
+	traits := b.editing.Traits(t)
+	if traits.Resample != nil {
+		traits.Resample = b.resample
+	}
+	return traits
+}
+
+func (b branching) resample(t search.Trial, from sim.Time, seed uint64) (search.Trial, error) {
+	faults, isSampled := b.sampled.Load(seed)
+	if !isSampled {
+		plan, err := settingsOf(t).Scenario.DrawFaults(seed)
+		if err != nil {
+			return t, err
+		}
+		faults = plan.Schedule()
+		b.sampled.Store(seed, faults)
+	}
+	return withFaultsFrom(t, from, seed, faults.(sim.Schedule)), nil
 }
 
 // Why finds the critical event of a minimized run, which must have been recorded. It adds to the run's files the causal
@@ -33,7 +63,7 @@ func (h Shrinker) Why(s *Shrunk) (*Why, error) {
 	if culprit(o) >= 0 {
 		o.Files = append(o.Files, pastFiles(o)...)
 	}
-	system := editing{runner{x: h.Execution}}
+	system := branching{editing: editing{runner{x: h.Execution}}, sampled: &sync.Map{}}
 	if s.rest == nil || s.rest.edited == nil || !system.Traits(s.rest.edited.Trial).Reseed {
 		return w, nil
 	}
