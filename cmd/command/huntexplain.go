@@ -74,6 +74,9 @@ func (c *command) explain(ctx context.Context, found *hunt.Hunted, f hunting, re
 		}
 		return nil
 	}
+	if !f.usesGroups(found) {
+		s.Group = t.GroupBySymptom
+	}
 	s.WriteKnown = f.writeKnown
 	s.Checkpoint = func(soFar *driver.Explained) {
 		e.known = soFar.Known
@@ -98,6 +101,14 @@ func (c *command) explain(ctx context.Context, found *hunt.Hunted, f hunting, re
 	}
 	e.alsoFound = found.AlsoFound("")
 	return e, result.Findings[0].Err
+}
+
+// usesGroups reports whether anything depends on the class of faults that each failure needs. Finding that class takes hundreds of
+// whole runs, which may be far more work than minimizing. The text about a single failure has no table of groups.
+func (f *hunting) usesGroups(found *hunt.Hunted) bool {
+	isSingle := len(found.Failures) == 1 && len(found.AllOf(found.Failures[0])) == 1
+	hasKnown := f.known != "" || f.writeKnown != "" // the class tells a failure from a known one
+	return !isSingle || hasKnown || f.json
 }
 
 // saveUnminimized saves the repro of a hunt's first failure, in case the process is killed while it minimizes. It leaves earlier

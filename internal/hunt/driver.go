@@ -55,6 +55,13 @@ func (t *Triage) Driver(h Shrinker, line *progress.Line, report func(context.Con
 	return d, driver.Search{Runs: uint64(t.hunted.Total()), Group: group, Choose: t.findings, Repro: func(*search.Bug) string { return "" }}
 }
 
+// GroupBySymptom can replace the Group of [Triage.Driver] if the hunt has a single failure. It runs nothing, and so does not tell
+// which faults the failure needs.
+func (t *Triage) GroupBySymptom(context.Context) ([]*search.Bug, error) {
+	t.Bugs = t.hunted.failures.BugsWithoutRuns()
+	return t.Bugs, nil
+}
+
 // firstName is the name of the repro of a hunt's first failure.
 const firstName = "repro"
 
