@@ -973,6 +973,9 @@ checks:
     about: how the time of a command grows with the size of its input
     needs: [python3]
     steps: [{sh: go test -run '^$' -bench Growth ./cmd/command, prints: ^Benchmark}]
+  - name: bench-summary
+    about: the CPU time from the start of a hunt to its failure summary, for the published bugs and the planted bugs of Raft
+    steps: [{sh: go test -run '^$' -bench Summary -benchtime 1x -timeout 0 ./cmd/internal/summarytime, prints: ^Benchmark}]
   - name: bench-live
     about: the throughput and latency of Raft as real processes, compared with etcd
     needs: [etcd]
