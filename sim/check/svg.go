@@ -120,7 +120,7 @@ func (d *drawing) space() {
 func (d *drawing) labelWidth(i int) float64 {
 	const margins = 10
 	letters := min(utf8.RuneCountInString(d.w.Label(i)), svgLabel)
-	return math.Ceil(float64(letters)*svgFont) + margins
+	return math.Ceil(float64(float64(letters)*svgFont)) + margins
 }
 
 func (d *drawing) begin() {

@@ -142,7 +142,7 @@ func TestScriptRestartsWithOrWithoutUnfinishedWrites(t *testing.T) {
 
 // promiser is a process whose timers at n0 write and send in separate handlers, without a barrier. After a restart, it sends
 // itself an echo.
-type promiser struct{ bookkeeper }
+type promiser struct{}
 
 func (*promiser) Init(env *sim.Env) {
 	switch {
