@@ -26,7 +26,7 @@ func verdicts(t *testing.T, h check.History, o check.Options, want string) {
 		require.Equal(t, name, r.Name)
 		require.Equal(t, map[string]check.Verdict{"+": check.Holds, "-": check.Violated, "?": check.Undecided}[sign], r.Verdict, "%v", r)
 		require.NotEmpty(t, r.Detail)
-		require.NotContains(t, r.Detail, "\n")
+		require.Regexp(t, `^.+(\n\S+ missed .+)?$`, r.Detail)
 		if r.Verdict == check.Violated {
 			require.NotEmpty(t, r.Witness.Story)
 			for _, op := range r.Witness.Ops {

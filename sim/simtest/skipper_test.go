@@ -62,10 +62,24 @@ func TestALivenessCheckThatKeepsStateLateSeesEveryStep(t *testing.T) {
 
 func TestALivenessCheckThatPanicsOnlyDuringTheFaultsFailsTheHunt(t *testing.T) {
 	readsCrashedNode := func(v sim.View) error {
-		_ = v.Process(1).(*pingpong.Process)
+		if v.Incarnation(1) == 12 { // too rare for the runs that skip nothing
+			_ = v.Process(1).(*pingpong.Process)
+		}
 		return nil
 	}
 	h, err := newHunt(&fakeT{name: "TestHunt"}, games(readsCrashedNode), HuntOptions{Events: smallBudget}, harness.Request{})
 	require.NoError(t, err)
 	require.ErrorContains(t, h.run(), "interface conversion")
+}
+
+func TestALenientHuntTakesNoSkippedPanicForNondeterminism(t *testing.T) {
+	panicsLater := func(v sim.View) error {
+		if v.Now() > 0 && !v.FaultsEnded() {
+			panic("too early")
+		}
+		return errors.New("never")
+	}
+	h, err := newHunt(&fakeT{name: "TestHunt"}, games(panicsLater), HuntOptions{Lenient: true, Events: smallBudget}, harness.Request{})
+	require.NoError(t, err)
+	require.ErrorContains(t, h.run(), "too early")
 }

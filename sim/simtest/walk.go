@@ -65,7 +65,10 @@ func (w *walker) value(path string, v reflect.Value) {
 			w.add(path, v.Type().String()+"{}")
 		}
 		for i := range v.NumField() {
-			w.value(path+"."+v.Type().Field(i).Name, v.Field(i))
+			// A field that is no part of the state, such as a cache, may differ between two equal processes.
+			if field := v.Type().Field(i); field.Tag.Get("explore") != "-" || field.Type == envType {
+				w.value(path+"."+field.Name, v.Field(i))
+			}
 		}
 	case reflect.Slice, reflect.Array:
 		w.add(path, fmt.Sprintf("%d elements", v.Len()))

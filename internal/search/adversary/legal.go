@@ -53,7 +53,7 @@ type span struct{ from, to sim.Time }
 
 // extend adds a span that starts no earlier to a series of overlapping ones, or begins a new series. It returns the series' length.
 func (series *span) extend(s span) time.Duration {
-	if s.from >= series.to {
+	if s.from > series.to {
 		series.from = s.from
 	}
 	series.to = max(series.to, s.to)

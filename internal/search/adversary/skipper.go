@@ -17,7 +17,8 @@ type Skipper struct {
 	// a Skipper.
 	HasErred bool
 
-	reads *sim.Reads
+	reads   *sim.Reads
+	crashes uint64 // so far
 }
 
 // NewSkipper returns the properties that a run must use, and their Skipper. That is nil if no check can be skipped.
@@ -38,13 +39,17 @@ func NewSkipper(properties []sim.Property) (*Skipper, []sim.Property) {
 
 func maySkip(p sim.Property) bool { return isLiveness(p) && p.Check != nil && !p.Sampled }
 
-// skipping returns a check that does nothing during the faults, unless its first call shows that it needs every step.
+// skipping returns a check that does nothing during the faults except after a crash, unless its first call shows that it needs every step.
 func (s *Skipper) skipping(check func(sim.View) error) func(sim.View) error {
 	var run *hunted.Run // nil before the first check
 	var isStateless bool
+	var crashes uint64
 	return func(v sim.View) error {
 		if isStateless && run.Phase == hunted.Faulty {
-			return errFaultsGoOn
+			if s.crashes == crashes { // a check is likeliest to panic once a node has no process
+				return errFaultsGoOn
+			}
+			crashes = s.crashes
 		}
 		*s.reads = sim.Reads{}
 		err := check(v)
@@ -62,7 +67,7 @@ func (s *Skipper) skipping(check func(sim.View) error) func(sim.View) error {
 func (s *Skipper) WatchReads(reads *sim.Reads) { s.reads = reads }
 
 // Wants implements sim.Chooser.
-func (*Skipper) Wants(sim.Kind) bool { return false }
+func (*Skipper) Wants(k sim.Kind) bool { return k == sim.Crashed }
 
 // Observe implements sim.Observer.
-func (*Skipper) Observe(*sim.Event) {}
+func (s *Skipper) Observe(*sim.Event) { s.crashes++ }

@@ -39,11 +39,14 @@ func withLinks(a sim.Action, b sim.Block) sim.Action {
 // asCut returns the Cut with the effect of a Block, if there is one.
 func asCut(a sim.Action) (cut sim.Cut, ok bool) {
 	b, isBlock := a.(sim.Block)
-	overlaps := slices.ContainsFunc(b.From, func(id sim.NodeID) bool { return slices.Contains(b.To, id) })
-	if !isBlock || b.Type != "" || len(b.From) == 0 || len(b.To) == 0 || overlaps {
+	if !isBlock || b.Type != "" || len(b.From) == 0 || len(b.To) == 0 || overlaps(b) {
 		return cut, false
 	}
 	return sim.Cut{Name: b.Name, From: b.From, To: b.To, OneWay: b.OneWay}, true
+}
+
+func overlaps(b sim.Block) bool {
+	return slices.ContainsFunc(b.From, func(id sim.NodeID) bool { return slices.Contains(b.To, id) })
 }
 
 // withoutClients returns a fault of links that hits only servers. It returns false if that changes nothing, or leaves nothing.

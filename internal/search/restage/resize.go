@@ -36,7 +36,9 @@ func (z resizing) fault(a sim.Action) (sim.Action, bool) {
 	meansAll := len(*larger) == 0
 	*smaller = slices.Compact(slices.Sorted(slices.Values(*smaller)))
 	*larger = slices.Compact(slices.Sorted(slices.Values(*larger)))
-	*larger = slices.DeleteFunc(*larger, func(id sim.NodeID) bool { return slices.Contains(*smaller, id) })
+	if original, _ := links(a); !overlaps(original) {
+		*larger = slices.DeleteFunc(*larger, func(id sim.NodeID) bool { return slices.Contains(*smaller, id) })
+	}
 	return withLinks(resized, b), meansAll || len(*larger) > 0
 }
 
