@@ -74,12 +74,17 @@ func TestALivenessCheckThatPanicsOnlyDuringTheFaultsFailsTheHunt(t *testing.T) {
 
 func TestALenientHuntTakesNoSkippedPanicForNondeterminism(t *testing.T) {
 	panicsLater := func(v sim.View) error {
-		if v.Now() > 0 && !v.FaultsEnded() {
+		switch {
+		case v.Seed()%strictEvery == 1: // such a run skips nothing
+			return nil
+		case v.Now() > 0 && !v.FaultsEnded():
 			panic("too early")
 		}
 		return errors.New("never")
 	}
-	h, err := newHunt(&fakeT{name: "TestHunt"}, games(panicsLater), HuntOptions{Lenient: true, Events: smallBudget}, harness.Request{})
+	h, err := newHunt(&fakeT{name: "TestHunt"}, games(panicsLater), HuntOptions{Lenient: true, NoCrashes: true, Events: smallBudget}, harness.Request{})
 	require.NoError(t, err)
-	require.ErrorContains(t, h.run(), "too early")
+	err = h.run()
+	require.ErrorContains(t, err, "too early")
+	require.NotContains(t, err.Error(), "nondeterminism")
 }
