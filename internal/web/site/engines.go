@@ -64,14 +64,15 @@ func engines(source, program string, progress func(done, all int)) ([]result.Fil
 // rare lists the packages in which a run spends little time. They are compiled without inlining to keep a visit
 // below 8 MB.
 var rare = []string{
-	"compress", "crypto", "encoding/csv", "encoding/json", "encoding/xml", "go", "html", "log", "math/big", "net", "os", "regexp", "text",
+	"compress", "crypto", "encoding", "fmt", "go", "html", "log", "math/big", "net", "os", "reflect", "regexp", "strings", "text", "unicode",
 	"github.com/buger", "github.com/goccy", "github.com/invopop", "github.com/pb33f", "go.yaml.in", "golang.org/x/text",
 	"gonum.org/v1/gonum", "google.golang.org/protobuf",
-	"lightcone/experiments", "lightcone/models/fault", "lightcone/models/reliability", "lightcone/sim/brief", "lightcone/sim/trace",
+	"lightcone/experiments", "lightcone/models", "lightcone/sim/brief", "lightcone/sim/trace",
 	"lightcone/protocols/classics", "lightcone/protocols/declare", "lightcone/protocols/generals",
 	"lightcone/protocols/checkpoint", "lightcone/protocols/contention", "lightcone/protocols/detector", "lightcone/protocols/gossip",
-	"lightcone/protocols/overload", "lightcone/protocols/primarybackup",
-	"lightcone/internal", "lightcone/models/clock", "lightcone/models/workload", "lightcone/sim/check", "lightcone/sim/measure",
+	"lightcone/protocols/overload", "lightcone/protocols/primarybackup", "lightcone/protocols/quorum",
+	"lightcone/protocols/consensus", "lightcone/protocols/kv", "lightcone/protocols/traffic",
+	"lightcone/internal", "lightcone/sim/check", "lightcone/sim/measure", "lightcone/sim/property",
 }
 
 // compilerFlags returns the flags of the go command with which every engine is compiled.
