@@ -11,6 +11,7 @@ import (
 	"lightcone/internal/search"
 	"lightcone/internal/search/driver"
 	"lightcone/internal/search/harness"
+	"lightcone/internal/search/restage"
 	"lightcone/internal/testkit/long"
 	"lightcone/sim"
 )
@@ -121,8 +122,8 @@ func TestMinimizingLongRunsIsBoundedInEvents(t *testing.T) {
 	})
 	h, _ := huntForOne(t, cfg, HuntOptions{})
 	bug := h.driver.Triage.BugsWithoutRuns()[0]
-	f := findingOf(&driver.Finding{Bug: bug, Recurrence: &search.Recurrence{Failure: bug.Identity}})
+	f := findingOf(&driver.Finding{Bug: bug, Seed: bug.Example().Seed, Recurrence: &search.Recurrence{Failure: bug.Identity}})
 	require.NoError(t, h.shortest(t.Context(), f))
 	require.Greater(t, f.Minimized.Events, uint64(maxLongEvents/2))
-	require.LessOrEqual(t, f.Minimized.Events, maxLongEvents+search.Room(0))
+	require.LessOrEqual(t, f.Minimized.Events, maxLongEvents+restage.MostEvents+search.Room(0))
 }

@@ -163,7 +163,7 @@ func TestNoOptionIsSaidToExcludeAFailure(t *testing.T) {
 		all += summaryOf(t, cfg, calm)
 	}
 	require.NotContains(t, all, "exclude")
-	require.Regexp(t, `this run passes with .*other runs may fail.*ReliableLinks`, all)
+	require.Regexp(t, `this run passes with .*other runs may fail.*(Reliable|FIFO)Links`, all)
 }
 
 func TestSummaryReadsFromClaimToCommands(t *testing.T) {

@@ -23,12 +23,14 @@ type Stage struct {
 	Effort uint64
 }
 
-// The work, in events.
+// MostEvents is the work of all restaging for each unit of effort. It comes on top of search.Limits.Events.
+const MostEvents = 2_500_000
+
+// The work of the steps, in events.
 const (
 	longRun     = 1_200     // such a failure is restaged first, since search.Minimize needs thousands of runs
 	earlyRuns   = 300       // that may cost as much as so many runs of the failure
 	earlyEvents = 1_200_000 // but no more than this
-	mostEvents  = 2_500_000 // for all restaging
 	lastEvents  = 400_000   // for minimizing a small result again
 )
 
@@ -82,7 +84,7 @@ func (r *restager) minimize() (*search.Minimized, error) {
 			r.best = r.first
 		}
 	}
-	most := r.Effort * mostEvents
+	most := r.Effort * MostEvents
 	left := most - min(r.events, most)
 	limits := r.limits
 	limits.IsRough = true
