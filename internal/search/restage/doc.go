@@ -1,6 +1,6 @@
 // Package restage minimizes the failure of a protocol, for the command and for go test.
 //
-// search.Minimize keeps the time of each fault. A fault that must fall within a round trip of an election then pins down all that
+// search.Minimize keeps the time of each fault. A fault that must occur within a round trip of an election then pins down all that
 // comes before it, since any removal moves the election. This package therefore searches again, among short runs with the same
 // settings and the same kinds of faults. Its candidates are of three kinds:
 //

@@ -78,7 +78,7 @@ func (s Stage) canRestage(run search.Run, symptom string, l search.Limits) bool 
 // returns the best run so far.
 func (r *restager) minimize() (*search.Minimized, error) {
 	if r.best.Outcome.Events > longRun {
-		r.search(min(earlyRuns*r.best.Outcome.Events, earlyEvents), func() bool { return faultsOf(r.best) <= someFaults && r.best.Outcome.Events <= longRun })
+		r.search(min(earlyRuns*r.best.Outcome.Events, earlyEvents), func() bool { return FaultsOf(r.best) <= someFaults && r.best.Outcome.Events <= longRun })
 		// A long run with few faults is a dead end: without the others, search.Minimize has no earlier place at which to fail.
 		if r.best.Outcome.Events > r.first.Outcome.Events/2 {
 			r.best = r.first

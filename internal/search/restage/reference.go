@@ -81,7 +81,7 @@ func (r *restager) watch(run search.Run) *reference {
 	ref.setCues(w.moments)
 	r.moves = ref.withMoves(r.moves)
 	ref.moves = r.moves
-	if settings := run.Trial.Settings; r.winner != nil && settings != nil && faultsOf(run) <= someFaults {
+	if settings := run.Trial.Settings; r.winner != nil && settings != nil && FaultsOf(run) <= someFaults {
 		for i := range settings.Count() {
 			for _, t := range settings.Simpler(run.Trial, i) {
 				ref.simpler = append(ref.simpler, setup{t, r.Model(t)})

@@ -49,7 +49,8 @@ type candidate struct {
 	err    error
 }
 
-func faultsOf(r search.Run) int {
+// FaultsOf returns the number of faults and message faults of a run.
+func FaultsOf(r search.Run) int {
 	s := search.SizeOf(r.Outcome)
 	return s.Faults + s.MessageFaults
 }
@@ -63,7 +64,7 @@ func (r *restager) patience() uint64 {
 		forThree      = 400_000
 		mostDoublings = 8
 	)
-	if faults := faultsOf(r.best); faults >= 3 {
+	if faults := FaultsOf(r.best); faults >= 3 {
 		return forThree << min(faults-3, mostDoublings)
 	}
 	return min(runsForLength*(r.best.Outcome.Events+r.Setup), forLength)
@@ -100,7 +101,7 @@ func (r *restager) search(events uint64, isSmallEnough func() bool) {
 			}
 		}
 	}
-	if faultsOf(r.best) > someFaults {
+	if FaultsOf(r.best) > someFaults {
 		return
 	}
 	if tidier := r.tidy(r.best); tidier.Outcome != r.best.Outcome && r.isKept(tidier) {
@@ -180,7 +181,7 @@ func (r *restager) consider(c candidate) bool {
 
 // isWithin reports whether a run has fewer faults than another, or else as many and at most some events.
 func isWithin(run, other search.Run, events uint64) bool {
-	return faultsOf(run) < faultsOf(other) || faultsOf(run) == faultsOf(other) && run.Outcome.Events <= events
+	return FaultsOf(run) < FaultsOf(other) || FaultsOf(run) == FaultsOf(other) && run.Outcome.Events <= events
 }
 
 // confirm runs a trial in the usual way, and reports whether it fails and is legal. The result lacks what follows the failure.
@@ -209,7 +210,7 @@ func (r *restager) prune(run search.Run) search.Run {
 	for _, f := range slices.Backward(run.Outcome.MessageFaults) {
 		t := run.Trial
 		t.MessageFaults = slices.DeleteFunc(slices.Clone(t.MessageFaults), func(name sim.MessageName) bool { return name == f.Name })
-		if smaller, ok := r.confirm(t); ok && faultsOf(smaller) < faultsOf(run) {
+		if smaller, ok := r.confirm(t); ok && FaultsOf(smaller) < FaultsOf(run) {
 			run = smaller
 		}
 	}
@@ -220,7 +221,7 @@ func (r *restager) prune(run search.Run) search.Run {
 		}
 		t := run.Trial
 		t.Faults = search.Merge(slices.Delete(outages, i, i+1)...)
-		if smaller, ok := r.confirm(t); ok && faultsOf(smaller) <= faultsOf(run) {
+		if smaller, ok := r.confirm(t); ok && FaultsOf(smaller) <= FaultsOf(run) {
 			run = smaller
 		}
 	}

@@ -49,8 +49,12 @@ func (r *Replica) fastQuorum() int {
 // Init rebuilds the replica from its checkpoint and the later records.
 func (r *Replica) Init(env *sim.Env) {
 	r.servers = env.Servers()
-	r.records, r.latest, r.rounds = map[ID]Record{}, map[string]Value{}, map[ID]*round{}
-	r.timers, r.heard, r.callers = map[ID]sim.Timer{}, map[ID]int{}, map[ID]caller{}
+	r.records = map[ID]Record{}
+	r.latest = map[string]Value{}
+	r.rounds = map[ID]*round{}
+	r.timers = map[ID]sim.Timer{}
+	r.heard = map[ID]int{}
+	r.callers = map[ID]caller{}
 	r.restore(env)
 	top, _ := env.Recall("top")
 	r.top, _ = top.(Deps)
