@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"errors"
+	"slices"
 	"sync"
 
 	"lightcone/experiments/result"
@@ -9,7 +10,9 @@ import (
 	"lightcone/internal/draw/runreport"
 	"lightcone/internal/search"
 	"lightcone/internal/search/timeline"
+	"lightcone/models/fault"
 	"lightcone/sim"
+	"lightcone/sim/trace"
 )
 
 // Why describes the critical event of a failure: the event after which reruns fail much more often.
@@ -23,7 +26,8 @@ type Why struct {
 // faults for the whole scenario costs more than a short run, so branching samples them only once.
 type branching struct {
 	editing
-	sampled *sync.Map // a sim.Schedule for each seed
+	sampled *sync.Map    // a sim.Schedule for each seed
+	trace   *trace.Trace // of the run
 }
 
 // Traits implements search.System.
@@ -45,7 +49,25 @@ func (b branching) resample(t search.Trial, from sim.Time, seed uint64) (search.
 		faults = plan.Schedule()
 		b.sampled.Store(seed, faults)
 	}
+	t.Faults = search.Merge(slices.DeleteFunc(search.Outages(t.Faults), func(o sim.Schedule) bool { return b.isWaiting(o[0], from) })...)
 	return withFaultsFrom(t, from, seed, faults.(sim.Schedule)), nil
+}
+
+// isWaiting reports whether a fault is a crash that still waits for its handler at a time. A branch from that time must sample
+// such a crash anew. Otherwise the odds would rise when the crash starts to wait, and an unrelated event would get the blame.
+func (b branching) isWaiting(f sim.At, at sim.Time) bool {
+	var nodes []sim.NodeID
+	switch crash := f.Action.(type) {
+	case sim.CrashDuring:
+		nodes = []sim.NodeID{crash.Node}
+	case fault.AimedCrash:
+		nodes = crash.Nodes
+	default:
+		return false
+	}
+	return !slices.ContainsFunc(b.trace.Events, func(e trace.Event) bool {
+		return e.Kind == sim.Crashed && slices.Contains(nodes, e.Node) && f.Time <= e.Time && e.Time < at
+	})
 }
 
 // Why finds the critical event of a minimized run, which must have been recorded. It adds to the run's files the causal
@@ -63,7 +85,7 @@ func (h Shrinker) Why(s *Shrunk) (*Why, error) {
 	if culprit(o) >= 0 {
 		o.Files = append(o.Files, pastFiles(o)...)
 	}
-	system := branching{editing: editing{runner{x: h.Execution}}, sampled: &sync.Map{}}
+	system := branching{editing: editing{runner{x: h.Execution}}, sampled: &sync.Map{}, trace: o.Trace}
 	if s.rest == nil || s.rest.edited == nil || !system.Traits(s.rest.edited.Trial).Reseed {
 		return w, nil
 	}
@@ -85,7 +107,8 @@ func (h Shrinker) Why(s *Shrunk) (*Why, error) {
 		// A protocol's timer is critical only for the random numbers that follow it.
 		// So is a message to a node that is down, which changes nothing.
 		e := &o.Trace.Events[event]
-		if !s.hasSteps() || e.Kind != sim.Timeout && e.Cause != sim.Dead {
+		hasFault := slices.ContainsFunc(o.Trace.Events, func(other trace.Event) bool { return other.Time == e.Time && isInjected(other.Kind) })
+		if !s.hasSteps() || hasFault || e.Kind != sim.Timeout && e.Cause != sim.Dead {
 			s.rest.critical = timeline.Wrap(o.Plan.Named(curve.Decisive(w.Event, o.FellAt())))
 		}
 	}
