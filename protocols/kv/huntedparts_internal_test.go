@@ -57,9 +57,10 @@ func TestEveryPartOfACorrectHistoryIsCorrect(t *testing.T) {
 			history := correctHistory(seed, kinds)
 			for _, name := range []string{linearizable, "sequential", "causal", "read-your-writes"} {
 				model, _ := check.Find(name)
-				h := &historyCheck{model: model, history: history, byKey: map[string][]int{}}
+				key := &watchedKey{}
+				h := &historyCheck{model: model, history: history, keys: map[string]*watchedKey{"k": key}}
 				for i := range history {
-					h.byKey["k"] = append(h.byKey["k"], i)
+					key.operations = append(key.operations, i)
 				}
 				for h.partStart = 0; h.partStart < len(history); h.partStart += 4 {
 					report := model.Run(h.partWith("k"), check.Options{Budget: 1000})

@@ -19,7 +19,10 @@ func TestPostponedCheckCoversEveryKey(t *testing.T) {
 		id := len(h.history)
 		at := sim.Time(2 * id)
 		op := Op{Kind: Get, Key: key}
-		h.byKey[key] = append(h.byKey[key], id)
+		if h.keys[key] == nil {
+			h.keys[key] = &watchedKey{}
+		}
+		h.keys[key].operations = append(h.keys[key].operations, id)
 		h.history = append(h.history, check.Operation{ID: id, Op: op, Outcome: check.OK, Result: result, Invoke: at, Return: at + 1})
 		return h.checkWhenDue(key, nodes)
 	}

@@ -28,6 +28,10 @@ type progressCheck struct {
 	firstClient sim.NodeID
 	clients     []clientProgress
 	checked     *hunted.Goal // some client had enough operations left; nil before the first check
+
+	// These describe the latest check that has looked at the clients.
+	faultsEnded bool
+	result      error
 }
 
 // clientProgress follows the operations that one incarnation of a client begins after the faults.
@@ -44,10 +48,22 @@ type clientProgress struct {
 type outcomes struct{ begun, succeeded int }
 
 func (p *progressCheck) check(v sim.View) error {
-	if p.checked == nil {
+	faultsEnded := v.FaultsEnded()
+	touched := v.Touched()
+	isServerStep := touched != sim.Nobody && touched < p.firstClient
+	switch {
+	case p.checked == nil:
 		p.checked = hunted.Of(v).Goal(errNoOperations.Error())
+	case isServerStep && faultsEnded == p.faultsEnded: // most steps, and they change no client
+		return p.result
 	}
-	if !v.FaultsEnded() {
+	p.faultsEnded = faultsEnded
+	p.result = p.checkClients(v)
+	return p.result
+}
+
+func (p *progressCheck) checkClients(v sim.View) error {
+	if !p.faultsEnded {
 		for i := range p.clients {
 			p.clients[i].begin(p.clientAt(v, i))
 		}
@@ -86,7 +102,7 @@ func (p *progressCheck) clientAt(v sim.View, i int) *Client {
 // begin discards what a client has done so far. c is nil if the client is down.
 func (p *clientProgress) begin(c *Client) {
 	if c != nil && c == p.client && p.read == len(c.notes) && p.pending == nil {
-		return // most steps are those of servers
+		return // the step was that of another node
 	}
 	*p = clientProgress{client: c}
 	if c != nil {
