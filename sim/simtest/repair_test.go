@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/search/adversary"
 	"lightcone/internal/search/harness"
 	"lightcone/models/dist"
 	"lightcone/models/network"
@@ -60,4 +61,20 @@ func TestRepairsKeepFIFOOrder(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, a.res.Err)
 	require.Zero(t, a.res.Stats.Lost())
+}
+
+// The latency of a hunt's own network drops once the faults have ended.
+func TestUsualDelayFollowsTheLatency(t *testing.T) {
+	quiet := func(latency time.Duration) sim.Network {
+		return adversary.NewGuard(&adversary.Model{}).Network(adversary.Noise{Latency: latency}, nil)
+	}
+	r := &repairer{}
+	p := &sim.Packet{From: 0, To: 1}
+	var link linkState
+	for _, latency := range []time.Duration{time.Second, time.Second, time.Millisecond, time.Millisecond, time.Second} {
+		r.quiet = adversary.WithoutNoise(quiet(latency))
+		r.measure(&link, p)
+		require.Equal(t, r.usualDelay(p, 0), link.usual)
+		require.InDelta(t, float64(latency), float64(link.usual), float64(latency/2))
+	}
 }
