@@ -20,8 +20,13 @@ func withWorkers(ctx context.Context, workers int) context.Context {
 	return context.WithValue(ctx, workersKey{}, make(chan struct{}, workers))
 }
 
-// run executes a trial. All runs of this package go through it.
+// run executes a trial.
 func (s *Search) run(ctx context.Context, t Trial) (*Outcome, error) {
+	return s.runWith(ctx, t, s.System.Run)
+}
+
+// runWith executes a trial with a method of the system. All runs of this package go through it.
+func (s *Search) runWith(ctx context.Context, t Trial, run func(context.Context, Trial) (*Outcome, error)) (*Outcome, error) {
 	if busy, ok := ctx.Value(workersKey{}).(chan struct{}); ok {
 		busy <- struct{}{}
 		defer func() { <-busy }()
@@ -30,7 +35,7 @@ func (s *Search) run(ctx context.Context, t Trial) (*Outcome, error) {
 		}
 	}
 	defer s.Progress.CountRun()
-	return s.System.Run(ctx, t)
+	return run(ctx, t)
 }
 
 // Share returns a context that ends after a share of the time that ctx has left, so that later steps get the rest. Without a

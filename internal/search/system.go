@@ -24,6 +24,14 @@ type Repeater interface {
 	Repeat(ctx context.Context, t Trial, first *Outcome, times int) error
 }
 
+// Screener is a System whose Run first screens a trial, and describes it only if it has failed.
+type Screener interface {
+	// Screen makes a cheap run. Its outcome is that of Run if it has no symptom, and otherwise needs only its symptoms.
+	Screen(ctx context.Context, t Trial) (*Outcome, error)
+	// Describe returns the outcome of Run for a trial that has failed its screen.
+	Describe(ctx context.Context, t Trial) (*Outcome, error)
+}
+
 // Trial describes one run as data. Trials share their slices, which must not be modified.
 type Trial struct {
 	Seed     uint64

@@ -88,6 +88,7 @@ func (r *restager) minimize() (*search.Minimized, error) {
 	left := most - min(r.events, most)
 	limits := r.limits
 	limits.IsRough = true
+	limits.IsImpatient = true              // restaging makes better use of the time
 	if r.best.Outcome != r.first.Outcome { // the guess is a variant of the first run, and may be larger by now
 		limits.Guess = nil
 	}
@@ -103,6 +104,7 @@ func (r *restager) minimize() (*search.Minimized, error) {
 		}
 	default:
 		limits.IsRough = false
+		limits.IsImpatient = false
 		limits.Guess = nil
 		limits.Events = r.Effort * lastEvents
 		last = r.shrink(limits)
@@ -160,6 +162,15 @@ type screenedSystem struct {
 
 // Run implements search.System.
 func (s screenedSystem) Run(ctx context.Context, t search.Trial) (*search.Outcome, error) {
+	o, err := s.Screen(ctx, t)
+	if err != nil || o.Symptom == "" {
+		return o, err
+	}
+	return s.Describe(ctx, t)
+}
+
+// Screen implements search.Screener.
+func (s screenedSystem) Screen(ctx context.Context, t search.Trial) (*search.Outcome, error) {
 	o, err := s.screen.Run(ctx, t)
 	if err != nil {
 		return nil, err
@@ -167,6 +178,11 @@ func (s screenedSystem) Run(ctx context.Context, t search.Trial) (*search.Outcom
 	if o.Symptom == "" {
 		return &search.Outcome{Events: o.Events}, nil
 	}
+	return o, nil
+}
+
+// Describe implements search.Screener.
+func (s screenedSystem) Describe(ctx context.Context, t search.Trial) (*search.Outcome, error) {
 	return s.System.Run(ctx, t)
 }
 
