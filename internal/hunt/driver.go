@@ -8,6 +8,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/internal/search"
 	"lightcone/internal/search/driver"
+	"lightcone/internal/search/restage"
 	"lightcone/internal/text/progress"
 	"lightcone/internal/text/prose"
 )
@@ -109,7 +110,7 @@ func (t *Triage) minimize(h Shrinker, f *driver.Finding) (*Shrunk, error) {
 	if err != nil {
 		return nil, err
 	}
-	return h.shrink(trial, failure)
+	return h.shrink(trial, failure, restage.Stage.Minimize)
 }
 
 // addFiles replaces the repro of a further group with a minimized one, and adds its failure summary.

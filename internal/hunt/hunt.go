@@ -52,21 +52,37 @@ type Hunt struct {
 // Run executes the hunt. An error means that a run could not be executed, not that a check failed. If other seeds have
 // failed, Run returns the result as well, in which that seed is undecided.
 func (h *Hunt) Run() (*Hunted, error) {
+	if h.Swarm {
+		return h.runWith((*Hunt).swarmRuns)
+	}
+	return h.runWith((*Hunt).plainRuns)
+}
+
+// runSource yields the runs of a hunt that has begun.
+type runSource func(h *Hunt, ctx context.Context, found *Hunted, status *Status) iter.Seq2[ran, error]
+
+func (h *Hunt) plainRuns(ctx context.Context, _ *Hunted, _ *Status) iter.Seq2[ran, error] {
+	return h.runs(ctx, search.Seeds{First: h.First, Last: h.Last})
+}
+
+func (h *Hunt) swarmRuns(ctx context.Context, found *Hunted, status *Status) iter.Seq2[ran, error] {
+	space, _ := found.failures.space() // begin has checked it
+	sampler := h.newSampler(space)
+	if h.IsDefault {
+		h.Last = max(h.Last, sampler.affordable)
+	}
+	return h.swarm(ctx, sampler, found.Novelty, status)
+}
+
+// runWith executes the hunt on the runs of a source.
+func (h *Hunt) runWith(source runSource) (*Hunted, error) {
 	found, err := h.begin()
 	if err != nil {
 		return nil, err
 	}
 	ctx := context.Background()
 	status := cmp.Or(h.Status, &Status{})
-	runs := h.runs(ctx, search.Seeds{First: h.First, Last: h.Last})
-	if h.Swarm {
-		space, _ := found.failures.space() // begin has checked it
-		sampler := h.newSampler(space)
-		if h.IsDefault {
-			h.Last = max(h.Last, sampler.affordable)
-		}
-		runs = h.swarm(ctx, sampler, found.Novelty, status)
-	}
+	runs := source(h, ctx, found, status)
 	err = status.update(func() {
 		status.found = found
 		status.ended = false

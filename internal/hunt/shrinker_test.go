@@ -190,3 +190,18 @@ func TestAnOperatorChangesTheMembers(t *testing.T) {
 	require.False(t, answered(stops))
 	require.True(t, answered(stops+"- {kind: ask, node: leader, operation: remove-server, peers: [3, 4], at: 1s}"))
 }
+
+// A budget below the default turns restaging off, so both ways must give the same run.
+func TestShrinkSeedIsShrinkWithoutRestaging(t *testing.T) {
+	s := toyScenario(t, "pair", pair)
+	d := hunted(t, Hunt{Scenario: s, Last: 20})
+	h := Shrinker{Most: ShrinkRuns - 1}
+	want, err := h.Shrink(d)
+	require.NoError(t, err)
+	got, err := h.ShrinkSeed(s, d.Failures[0].Seed)
+	require.NoError(t, err)
+	require.Equal(t, want.Outcome.Repro(), got.Outcome.Repro())
+
+	_, err = h.ShrinkSeed(toyScenario(t, "pair", "nodes: 5\nduration: 1s\n"), 1)
+	require.ErrorContains(t, err, "seed 1 passes")
+}

@@ -12,8 +12,13 @@ import (
 	"lightcone/sim"
 )
 
-// minimize minimizes a failure with a search of the system editing. It restages that of a protocol, within what the scenario allows.
-func (r runner) minimize(ctx context.Context, s *search.Search, first search.Run, symptom string, l search.Limits) (*search.Minimized, error) {
+// minimizer is restage.Stage.Minimize or restage.Stage.MinimizeScreened. It is passed down from the entry point, so that a
+// program links only the one that it uses.
+type minimizer func(restage.Stage, context.Context, search.Trial, string, search.Limits) (*search.Minimized, error)
+
+// minimize minimizes a failure with a search of the system editing. It passes that of a protocol to a minimizer, which stays
+// within what the scenario allows.
+func (r runner) minimize(ctx context.Context, with minimizer, s *search.Search, first search.Run, symptom string, l search.Limits) (*search.Minimized, error) {
 	if scenario := settingsOf(first.Trial).Scenario; scenario.System() != nil || scenario.IsExternal() {
 		return s.Minimize(ctx, first.Trial, symptom, l)
 	}
@@ -25,7 +30,7 @@ func (r runner) minimize(ctx context.Context, s *search.Search, first search.Run
 	}
 	stage := restage.Stage{Search: s, Screen: screen{editing{r}}, Model: modelOf, Setup: setupCost}
 	stage.Effort = uint64(cmp.Or(l.Budget, ShrinkRuns) / ShrinkRuns)
-	return stage.Minimize(ctx, first.Trial, symptom, l)
+	return with(stage, ctx, first.Trial, symptom, l)
 }
 
 // modelOf returns the faults that the scenario of a trial allows.

@@ -44,6 +44,19 @@ const (
 
 // Minimize is like search.Minimize, but screens its runs, and restages a violation of safety. A rough result is not restaged.
 func (s Stage) Minimize(ctx context.Context, t search.Trial, symptom string, l search.Limits) (*search.Minimized, error) {
+	return s.minimizeWith(ctx, t, symptom, l, (*restager).minimize)
+}
+
+// MinimizeScreened is like Minimize with an Effort of 0. A program that calls only this method does not link restaging.
+func (s Stage) MinimizeScreened(ctx context.Context, t search.Trial, symptom string, l search.Limits) (*search.Minimized, error) {
+	s.Effort = 0
+	return s.minimizeWith(ctx, t, symptom, l, nil)
+}
+
+// minimizeWith calls restage if the failure can be restaged.
+func (s Stage) minimizeWith(ctx context.Context, t search.Trial, symptom string, l search.Limits,
+	restage func(*restager) (*search.Minimized, error),
+) (*search.Minimized, error) {
 	t.Edited = true
 	screened, err := s.Screen.Run(ctx, t)
 	if err != nil || !screened.Shows(symptom) { // the failure needs strict mode
@@ -61,7 +74,7 @@ func (s Stage) Minimize(ctx context.Context, t search.Trial, symptom string, l s
 	}
 	first := search.Run{Trial: t, Outcome: o}
 	r := &restager{Stage: s, ctx: ctx, symptom: symptom, limits: l, first: first, best: first}
-	return r.minimize()
+	return restage(r)
 }
 
 // canRestage reports whether a failure means the same in any other run, and whether its faults may move.

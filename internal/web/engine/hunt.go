@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"fmt"
 	"strings"
 
 	"lightcone/experiments/scenario"
@@ -34,18 +33,11 @@ func (e Engine) try(s *scenario.Scenario, seed uint64) (*Trial, error) {
 }
 
 func (e Engine) shrink(s *scenario.Scenario, seed uint64) (*Story, error) {
-	found, err := (&hunt.Hunt{Scenario: s, First: seed, Last: seed, Workers: 1}).Run()
-	if err != nil {
-		return nil, err
-	}
-	if len(found.Failures) == 0 {
-		return nil, fmt.Errorf("page: seed %d passes, want one that fails", seed)
-	}
 	shrinker := hunt.Shrinker{Most: shrinkRuns, Workers: 1, Execution: scenario.Execution{Record: true}}
 	if e.Shrinking != nil {
 		shrinker.Progress = shrinkReporter{e.Shrinking}
 	}
-	small, err := shrinker.Shrink(found)
+	small, err := shrinker.ShrinkSeed(s, seed)
 	if err != nil {
 		return nil, err
 	}
