@@ -21,9 +21,8 @@ func (s *Store) Encode() string {
 		e.text(p.Key)
 		e.text(p.Value)
 	}
-	e.number(uint64(len(s.sessions)))
-	for i := range s.sessions {
-		k := &s.sessions[i]
+	e.number(uint64(s.Sessions()))
+	for k := range s.allSessions() {
 		e.number(k.number)
 		e.number(uint64(k.client))
 		e.number(k.request)

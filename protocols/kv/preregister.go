@@ -82,13 +82,15 @@ func (c *Client) replenish(env *sim.Env) {
 	if c.cfg.Lanes > 0 {
 		wanted = min(wanted, c.cfg.Lanes)
 	}
-	for i := range wanted {
-		if i == len(c.lanes) {
-			c.lanes = append(c.lanes, lane{number: i})
+	for {
+		l := c.firstLane(idleWithoutSession)
+		if l == nil || l.number >= wanted {
+			break
 		}
-		if l := &c.lanes[i]; !l.busy && l.session == 0 {
-			c.preregister(env, l)
-		}
+		c.preregister(env, l)
+	}
+	for len(c.lanes) < wanted {
+		c.preregister(env, c.addLane())
 	}
 }
 

@@ -32,8 +32,9 @@ func (s *Store) register(client sim.NodeID, request uint64) uint64 {
 	s.use(k, 0, Result{})
 	if s.index != nil {
 		s.addToIndex(k)
+		s.archive()
 	}
-	return k.number
+	return s.applied
 }
 
 // openedBy returns the number of the session that a registration has opened.
@@ -55,31 +56,43 @@ func (s *Store) openedBy(r registration) (number uint64, ok bool) {
 // the command does not name its client.
 func (k *session) belongsTo(client sim.NodeID) bool { return client == k.client || client == 0 }
 
-// session returns the session with the given number, or nil if it is unknown.
+// session returns the session with the given number, which the caller may modify, or nil if it is unknown.
 func (s *Store) session(number uint64) *session {
-	i := s.place(number)
-	if i == len(s.sessions) || s.sessions[i].number != number {
-		return nil
+	if i, isArchived := s.blockOf(number); isArchived {
+		s.blocks[i].thaw()
 	}
-	return &s.sessions[i]
+	return s.readSession(number)
 }
 
-// place returns the index at which the session is or would be inserted.
-func (s *Store) place(number uint64) int {
-	if len(s.sessions) <= 8 { // counting avoids branch mispredictions
+// readSession is like session, but does not change the store. The result may be a copy.
+func (s *Store) readSession(number uint64) *session {
+	sessions := s.sessions
+	if i, isArchived := s.blockOf(number); isArchived {
+		sessions = s.blocks[i].read()
+	}
+	i := sessionPlace(sessions, number)
+	if i == len(sessions) || sessions[i].number != number {
+		return nil
+	}
+	return &sessions[i]
+}
+
+// sessionPlace returns the index at which the session is or would be inserted.
+func sessionPlace(sessions []session, number uint64) int {
+	if len(sessions) <= 8 { // counting avoids branch mispredictions
 		before := 0
-		for i := range s.sessions {
-			_, less := bits.Sub64(s.sessions[i].number, number, 0)
+		for i := range sessions {
+			_, less := bits.Sub64(sessions[i].number, number, 0)
 			before += int(less)
 		}
 		return before
 	}
-	return sort.Search(len(s.sessions), func(i int) bool { return s.sessions[i].number >= number })
+	return sort.Search(len(sessions), func(i int) bool { return sessions[i].number >= number })
 }
 
 // adopt opens a session under a number that this store did not assign.
 func (s *Store) adopt(number uint64, client sim.NodeID) *session {
-	i := s.place(number)
+	i := sessionPlace(s.sessions, number)
 	s.sessions = slices.Insert(s.sessions, i, session{number: number, client: client, used: s.now})
 	return &s.sessions[i]
 }
@@ -121,7 +134,7 @@ func (s *Store) sweep() {
 // replicate a retry. Answer does not check which client is asking, so it is only for protocols that never lose a
 // registration.
 func (s *Store) Answer(t Token) (Result, bool) {
-	if k := s.session(t.Session); k != nil && k.serial == t.Serial && t.Serial > 0 {
+	if k := s.readSession(t.Session); k != nil && k.serial == t.Serial && t.Serial > 0 {
 		return k.result, true
 	}
 	return Result{}, false

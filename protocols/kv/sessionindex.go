@@ -27,13 +27,14 @@ type registration struct {
 
 // updateIndex builds the index once the table needs one.
 func (s *Store) updateIndex() {
+	isSmall := len(s.sessions) <= maxUnindexed && len(s.blocks) == 0 // scans leave out the blocks
 	// Adopted sessions have no registration to be indexed by. Only a planted bug adopts any.
-	if s.index != nil || len(s.sessions) <= maxUnindexed || s.forgot {
+	if s.index != nil || isSmall || s.forgot {
 		return
 	}
-	s.index = &sessionIndex{numbers: make(map[registration]uint64, len(s.sessions))}
-	for i := range s.sessions {
-		s.addToIndex(&s.sessions[i])
+	s.index = &sessionIndex{numbers: make(map[registration]uint64, s.Sessions())}
+	for k := range s.allSessions() {
+		s.addToIndex(k)
 	}
 }
 
@@ -48,8 +49,7 @@ func (s *Store) addToIndex(k *session) {
 func (s *Store) sweepByIndex() {
 	uses := &s.index.uses
 	for len(*uses) > 0 && s.now.Sub((*uses)[0].at) > s.expiry {
-		i := s.place((*uses)[0].number)
-		k := &s.sessions[i]
+		k := s.session((*uses)[0].number)
 		if !s.expired(k) { // operations leave the index alone, so that they cost no more in a large table
 			(*uses)[0].at = k.used
 			heap.Fix(uses, 0)
@@ -58,10 +58,7 @@ func (s *Store) sweepByIndex() {
 		heap.Pop(uses)
 		delete(s.index.numbers, registration{k.client, k.request})
 		s.sum -= k.print
-		// Old sessions expire first, so closing the gap from the front moves few others.
-		copy(s.sessions[1:], s.sessions[:i])
-		s.sessions[0] = session{}
-		s.sessions = s.sessions[1:]
+		s.deleteSession(k.number)
 	}
 }
 

@@ -2,6 +2,7 @@ package kv
 
 import (
 	"math/rand/v2"
+	"slices"
 	"testing"
 	"time"
 
@@ -32,7 +33,7 @@ func TestIndexedStoreMatchesScanningStore(t *testing.T) {
 				indexedCommands++
 			}
 			if i%1000 == 999 {
-				require.Equal(t, scanning.sessions, indexed.sessions)
+				require.Equal(t, slices.Collect(scanning.allSessions()), slices.Collect(indexed.allSessions()))
 				original := indexed
 				indexed = original.Clone()
 				original.Apply(Command{Time: now + 5000, Register: true, Client: 1, Request: 1}) // must not affect the clone

@@ -20,13 +20,11 @@ func (c *Client) needsNoSession(t task) bool {
 
 // cancelPreregistration returns a lane that was only opening a spare session, or nil if every lane has an operation.
 func (c *Client) cancelPreregistration(env *sim.Env) *lane {
-	for i := range c.lanes {
-		if l := &c.lanes[i]; l.task.sessionOnly {
-			l.stop(env)
-			return l
-		}
+	l := c.firstLane(preregistering)
+	if l != nil {
+		l.stop(env)
 	}
-	return nil
+	return l
 }
 
 // noteFailedUpdate records that an attempt of an update has failed.

@@ -15,13 +15,16 @@ import (
 // only once. It is deterministic: the same commands in the same order produce the same state and the same replies.
 type Store struct {
 	data     map[string]cell
-	sessions []session // sorted by number, which is the order of registration
+	sessions []session // those that are in no block, sorted by number, which is the order of registration
 	expiry   time.Duration
 	now      sim.Local `summary:"-"` // the latest Command.Time
 	applied  uint64    `summary:"-"` // commands applied; a session's number is this count at its registration
 	sum      uint64    `summary:"-"` // sum of the hashes of all cells and sessions
 	lazy     bool      `summary:"-"` // Hash has not been called yet, so the hashes and sum are invalid; see HashLazily
 	forgot   bool      // the store lost its sessions and treats an unknown session as new
+
+	blocks   []sessionBlock `summary:"-"` // the older sessions; only a table that needs an index has any
+	archived int            `summary:"-"` // the number of sessions in the blocks
 
 	index *sessionIndex `summary:"-" explore:"-"` // nil until a registration finds the table large
 }
@@ -50,6 +53,9 @@ func (s *Store) ApplyTo(r *Reply, c *Command) {
 	s.applied++
 	if s.applied == 1 || c.Time > s.now { // a clock may read below zero
 		s.now = c.Time
+	}
+	if s.applied%freezeEvery == 0 {
+		s.freezeBlocks()
 	}
 	*r = Reply{ID: c.Request}
 	switch {
@@ -141,8 +147,10 @@ func (s *Store) rehash() {
 	for key, c := range s.data { //det:ok a sum does not depend on the order
 		s.set(key, cell{}, c.value)
 	}
-	for i := range s.sessions {
-		k := &s.sessions[i]
+	for i := range s.blocks {
+		s.blocks[i].thaw()
+	}
+	for k := range s.allSessions() {
 		k.print = k.hash()
 		s.sum += k.print
 	}
@@ -153,6 +161,7 @@ func (s *Store) rehash() {
 func (s *Store) Clone() *Store {
 	c := *s
 	c.data, c.sessions = maps.Clone(s.data), slices.Clone(s.sessions)
+	c.blocks = cloneBlocks(s.blocks)
 	c.index = nil
 	return &c
 }
@@ -161,9 +170,11 @@ func (s *Store) Clone() *Store {
 // the bug of a snapshot without sessions: a server that starts from the copy executes retried operations again.
 func (s *Store) CloneWithoutSessions() *Store {
 	c := s.Clone()
-	for i := range c.sessions {
-		c.sum -= c.sessions[i].print
+	for k := range c.allSessions() {
+		c.sum -= k.print
 	}
+	c.blocks = nil
+	c.archived = 0
 	c.sessions, c.forgot = nil, true
 	return c
 }
@@ -185,7 +196,7 @@ func (s *Store) Dump() []Pair {
 func (s *Store) Applied() uint64 { return s.applied }
 
 // Sessions returns the size of the session table, including sessions that have expired since the last registration.
-func (s *Store) Sessions() int { return len(s.sessions) }
+func (s *Store) Sessions() int { return s.archived + len(s.sessions) }
 
 // Size is the size of the state on the wire, in bytes.
 func (s *Store) Size() int {
@@ -193,8 +204,8 @@ func (s *Store) Size() int {
 	for key, c := range s.data { //det:ok a sum does not depend on the order
 		size += 16 + len(key) + len(c.value)
 	}
-	for i := range s.sessions {
-		size += 48 + len(s.sessions[i].result.Value)
+	for k := range s.allSessions() {
+		size += 48 + len(k.result.Value)
 	}
 	return size
 }
@@ -204,6 +215,6 @@ func (s *Store) String() string {
 	for _, p := range s.Dump() {
 		fmt.Fprintf(&b, "%s=%q ", p.Key, p.Value)
 	}
-	fmt.Fprintf(&b, "after %d commands, %d sessions", s.applied, len(s.sessions))
+	fmt.Fprintf(&b, "after %d commands, %d sessions", s.applied, s.Sessions())
 	return b.String()
 }
