@@ -56,6 +56,8 @@ var growingJobs = []growingJob{
 	{name: "run/slew/berkeley", size: 3000, command: slewing + "berkeley"},
 	{name: "run/commit-wait", size: 3000, command: "run commit-wait --set params.transactions={n} --duration 1h"},
 	{name: "run/faults", size: 3000, command: "run a.yaml", file: "a.yaml", text: manyFaults},
+	{name: "run/unused-sessions", size: 1000, command: "run a.yaml --data-only", file: "a.yaml", text: stalledServer},
+	{name: "run/in-flight", size: 300, command: "run a.yaml --data-only", file: "a.yaml", text: patientClients},
 	{name: "replay", size: 600, setup: "run raft --duration {n}s -o made", command: "replay made/repro.json"},
 	{name: "replay/no-repro", size: 300, setup: "run quorum --duration {n}s -o made", command: "replay made/trace.jsonl", exit: exitUsage},
 	{name: "trace", size: 100, command: "trace raft --duration {n}s -o a.html"},
@@ -129,6 +131,17 @@ func longFault(kind string, targets []string, n int) string {
 		repeated(len(targets), func(i int) string {
 			return fmt.Sprintf("  - {kind: %s, node: %s, at: %dms, for: %ds}", kind, targets[i], 100*n, n)
 		})
+}
+
+// stalledServer leaves a session for almost every operation of the stall, and later snapshots have them all.
+func stalledServer(n int) string {
+	return "protocol: kv\nnodes: 1\n" + longFault("disk-full", []string{"0"}, n)
+}
+
+// patientClients never give up, so all operations of the stall are in flight at once.
+func patientClients(n int) string {
+	const patient = "timeout: 1h, deadline: 1h, tokens: true, workload: {loop: open, rate: 100/s}"
+	return strings.Replace(stalledServer(n), "workload: {rate: 20/s}", patient, 1)
 }
 
 func manyValues(n int) string {

@@ -1,7 +1,6 @@
 package notes
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -102,31 +101,28 @@ func (c Clients) SessionsInTail(cfg kv.ClientConfig) []caveats.Note {
 // opensSession reports for each operation whether it had to open a session. As in kv.Client, an operation takes its client's
 // first idle lane, and each lane has its own session.
 func (c Clients) opensSession(cfg kv.ClientConfig) []bool {
-	type lane struct {
-		busyUntil  sim.Time
-		hasSession bool
-	}
-	lanesOf := map[int][]lane{}
+	lanesOf := map[int]*lanes{}
 	opens := make([]bool, len(c.Waits))
 	for i, w := range c.Waits {
 		op := &c.History[i]
-		lanes := lanesOf[op.Client]
-		taken := slices.IndexFunc(lanes, func(l lane) bool { return l.busyUntil <= op.Invoke })
-		switch {
-		case taken >= 0:
-		case cfg.Lanes == 0 || len(lanes) < cfg.Lanes:
-			taken = len(lanes)
-			lanes = append(lanes, lane{})
-			lanesOf[op.Client] = lanes
-		default: // the operation waits for the first lane that becomes idle
-			first := slices.MinFunc(lanes, func(a, b lane) int { return cmp.Compare(a.busyUntil, b.busyUntil) })
-			taken = slices.Index(lanes, first)
+		own := lanesOf[op.Client]
+		if own == nil {
+			own = newLanes()
+			lanesOf[op.Client] = own
 		}
-		l := &lanes[taken]
-		l.busyUntil = w.Until
+		var taken int
+		switch {
+		case own.earliest() <= op.Invoke:
+			taken = own.firstIdleAt(op.Invoke)
+		case cfg.Lanes == 0 || own.count() < cfg.Lanes:
+			taken = own.add()
+		default: // the operation waits for the first lane that becomes idle
+			taken = own.firstIdleAt(own.earliest())
+		}
+		own.occupy(taken, w.Until)
 		needsSession := op.Op.Kind != kv.Get || !cfg.ReadsWithoutSession
-		if needsSession && !l.hasSession {
-			l.hasSession = true
+		if needsSession && !own.hasSession[taken] {
+			own.hasSession[taken] = true
 			opens[i] = true
 		}
 	}
