@@ -202,3 +202,13 @@ func TestGoalsOfADiagram(t *testing.T) {
 		require.Equal(t, c.code, code, out)
 	}
 }
+
+// About a quarter of the round trips take longer than 100 ms, and hardly any takes 2 s.
+func TestGoalOnErrorsSaysThatRetriesHideTimeouts(t *testing.T) {
+	inEmptyDir(t)
+	for timeout, isRetried := range map[string]bool{"100ms": true, "2s": false} {
+		_, s := goalSweep(t, "sweep", "kv", "--latency", "quantiles(p50=20ms,p99=200ms)", "--set", "clients.timeout="+timeout,
+			"--duration", "20s", "--seeds", "3", "--metric", "latency_p50", "--goal", "error_rate<10%")
+		require.Equal(t, isRetried, strings.Contains(s.Goal.Line, "only if it failed after all retries"), s.Goal.Line)
+	}
+}

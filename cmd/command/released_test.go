@@ -271,16 +271,21 @@ func TestReleasedComparisonOfProtocolsPrintsAsBefore(t *testing.T) {
 	requireReleasedNotes(t, "printed/comparison.txt", printed(t, append(args, "--metric", "messages per operation", "--verbose")...))
 }
 
-func TestReleasedRunsReplayWithTheirNotes(t *testing.T) {
-	for _, name := range []string{"damage", "saturated"} {
-		t.Run(name, func(t *testing.T) {
-			inRelease(t, "0.8.0")
-			out := passes(t, "replay notes/"+name+"/repro.json")
-			require.Contains(t, out, "the digest matches the recorded one")
-			requireReleasedNotes(t, "printed/"+name+".txt", out,
-				"note: few operations failed despite the outages: clients waited or retried until they were over")
-		})
-	}
+func TestReleasedRunReplaysWithItsNotes(t *testing.T) {
+	inRelease(t, "0.8.0")
+	out := passes(t, "replay notes/damage/repro.json")
+	require.Contains(t, out, "the digest matches the recorded one")
+	requireReleasedNotes(t, "printed/damage.txt", out,
+		"note: few operations failed despite the outages: clients waited or retried until they were over")
+}
+
+// In that release, opening a session took processor time.
+func TestReleasedRunWithAProcessorSaysThatItHasChanged(t *testing.T) {
+	inRelease(t, "0.8.0")
+	code, out, errs := lightcone(t, "replay", "notes/saturated/repro.json")
+	require.Equal(t, exitUndecided, code, errs)
+	require.Contains(t, out, "the simulator has changed from version 0.8.0")
+	require.Contains(t, out, "a processor was saturated")
 }
 
 // The other notes of this run have since been corrected.

@@ -105,7 +105,7 @@ func TestTraceStartsAtTheFirstFault(t *testing.T) {
 func TestSetupNamesTheDelaysIfTheLossVaries(t *testing.T) {
 	inEmptyDir(t)
 	out := requireFits(t, "sweep raft --network wan --vary network.loss=1%,10% --seeds 2 --duration 10s --metric latency_p50")
-	require.Contains(t, out, "; delays of 50ms..100ms in order; 10s; measured from\n  5s; timers scaled 5 times\n")
+	require.Contains(t, strings.ReplaceAll(out, "\n  ", " "), "; delays of 50ms..100ms in order; 10s; measured from 5s; timers scaled 5 times\n")
 	require.Regexp(t, `\n  10% +[\d.]+ ms`, out)
 }
 

@@ -13,7 +13,7 @@ import (
 )
 
 func TestSetupLinesNameWhatIsSet(t *testing.T) {
-	const starter = "; 3 clients, 30 operations/s; 10 keys; delays of 500µs..1.5ms in order; 1m"
+	const starter = "; 3 clients, 30 operations/s; 250ms timeout; retries until a 1s deadline; 10 keys; delays of 500µs..1.5ms in order; 1m"
 	lines := func(set ...string) string {
 		s, _, err := experiments.Catalog().StartersFirst().Open("raft", set...)
 		require.NoError(t, err)

@@ -50,13 +50,14 @@ func inKV(a workload.Ask, ok bool) (kv.Ask, bool) {
 }
 
 // asks returns the workload of one client, or an error if it is invalid.
-func (c *Clients) asks(client int, keys workload.Keys) (kv.Workload, error) {
+func (c *Clients) asks(client int, keys workload.Keys, seed uint64) (kv.Workload, error) {
 	if c.Workload.Loop == noLoop {
 		return kv.Some{}, nil
 	}
 	if c.requests == nil {
 		model, err := c.Workload.Model()
 		model.Keys = keys
+		model.Arrivals = workload.InTurn(model.Arrivals, client, c.Count, seed)
 		return asks{&model}, err
 	}
 	p := workload.Replay{Requests: c.requests[client], Keys: keys, Mix: c.Workload.Mix.shares()}

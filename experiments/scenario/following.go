@@ -51,7 +51,7 @@ func (r *running) follow(w *sim.World, o *Outcome) {
 	}
 	o.waits = waits
 	measured := measure.Span{From: sim.Time(p.Scenario.WarmUp), To: o.Result.Now}
-	seen := meter.SeenUntil(h, waits, p.Config.Nodes, measured, p.patience())
+	seen := meter.SeenUntil(h, waits, p.Config.Nodes, measured, p.Scenario.Clients.patience())
 	all, successes, _ := clientMetrics(seen)
 	updated := append(p.withinRun(slices.Concat(all, successes)), p.readsAndWrites(seen)...)
 	if o.Has(result.ByRequestName) && o.Served != nil {

@@ -23,7 +23,7 @@ const NoAnswer = notes.NoAnswer
 func (o *Outcome) clients() notes.Clients {
 	c := notes.Clients{History: o.History, Waits: o.waits, From: sim.Time(o.Plan.Scenario.WarmUp), End: o.Result.Now}
 	if o.Plan.Scenario.Clients != nil {
-		c.Timeout = o.Plan.patience()
+		c.Timeout = o.Plan.Scenario.Clients.patience()
 	}
 	return c
 }

@@ -61,7 +61,7 @@ func (o *Outcome) isOrdinaryStart(s outage.Stall) bool {
 		return false
 	}
 	isBeforeFaults := !slices.ContainsFunc(o.Plan.Faults, func(f sim.At) bool { return f.Time < s.To })
-	isFirst := s.From < sim.Time(o.Plan.Scenario.Clients.Start).Add(o.Plan.patience()) || s.Begun
+	isFirst := s.From < sim.Time(o.Plan.Scenario.Clients.Start).Add(o.Plan.Scenario.Clients.patience()) || s.Begun
 	return isFirst && isBeforeFaults && !s.Open && !isSlowStart(s.Length(), o.Served.Length())
 }
 

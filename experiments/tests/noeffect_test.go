@@ -123,7 +123,7 @@ func TestSetupStatesWhatDecidesTheAnswer(t *testing.T) {
 		{"primary-backup", "params.replication=sync", "mode", "sync replication"},
 		{"primary-backup", backups + "clients.sticky=true", "clients", clients + ", reading from a backup"},
 		{"primary-backup", backups + "clients.sticky=false", "clients", clients + ", reading from a random replica"},
-		{"raft", backups + "clients.sticky=true", "clients", clients + ", reading from the server that responded last"},
+		{"raft", backups + "clients.sticky=true", "clients", clients + ", reading from a backup"},
 		{"raft", backups + "sites=[a, b, c]; rtt=10ms", "clients", clients + ", using their closest server, reading its copy"},
 		{"raft", "clients.sticky=false", "clients", clients},
 		{"quorum", "clients.sticky=true", "clients", clients},

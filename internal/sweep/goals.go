@@ -9,9 +9,11 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/analysis/goal"
+	"lightcone/internal/analysis/meter"
 	"lightcone/internal/analysis/metrics"
 	"lightcone/internal/input/grid"
 	"lightcone/internal/sweep/runs"
+	"lightcone/internal/text/readable"
 	"lightcone/sim/measure"
 )
 
@@ -84,8 +86,27 @@ func (w *Swept) checkGoals() error {
 	for _, sentence := range w.otherMeanings(answer.Point) {
 		answer.Line += " " + sentence
 	}
+	if sentence := w.hiddenByRetries(answer.Point); sentence != "" {
+		answer.Line += " " + sentence
+	}
 	w.answer = &answer
 	return nil
+}
+
+// hiddenByRetries returns a sentence if a goal bounds the errors, and many operations at a point were retried. Such a goal may be
+// met although the first attempts often time out.
+func (w *Swept) hiddenByRetries(point int) string {
+	ofErrors := []string{meter.ErrorRateName, meter.AvailabilityName, meter.ReadsName, meter.WritesName}
+	boundsErrors := func(g sweptGoal) bool { return slices.Contains(ofErrors, w.Table.Measures[g.metric].Name) }
+	if !slices.ContainsFunc(w.goals, boundsErrors) {
+		return ""
+	}
+	for _, metric := range w.measured([]string{meter.RetriedName}) {
+		if retried := w.Table.Cell(point, metric).Mean.Value; retried > meter.ManyRetried {
+			return "An operation counts as an error only if it failed after all retries; " + readable.Percent(retried, 3) + " were retried."
+		}
+	}
+	return ""
 }
 
 // resolve finds the metric of a goal, and its bound at each point.

@@ -71,6 +71,27 @@ func (c Constant) Rate() float64 { return float64(c) }
 // Validate checks that the rate is in range.
 func (c Constant) Validate() error { return validRate("Constant", float64(c)) }
 
+// InTurn returns the arrivals of one of several clients that all have the arrivals a. Clients with Constant arrivals take
+// turns, from a phase that the seed chooses, so that their requests together are evenly spaced too. InTurn returns any other
+// arrivals as they are.
+func InTurn(a Arrivals, client, clients int, seed uint64) Arrivals {
+	c, isConstant := a.(Constant)
+	if !isConstant || clients == 1 {
+		return a
+	}
+	r := sim.NewRand(seed, sim.ForStudy, forPhase)
+	turns := float64(client) + r.Float64()
+	return phased{c, time.Duration(turns / float64(clients) * float64(c.Gap(&r)))}
+}
+
+// phased is a Constant process with a given phase.
+type phased struct {
+	Constant
+	first time.Duration
+}
+
+func (p phased) First(*sim.Rand) time.Duration { return p.first }
+
 // First samples the time to the first arrival, starting inside a burst with the steady-state probability.
 func (b Bursts) First(r *sim.Rand) time.Duration {
 	if r.Bool(float64(b.On) / (float64(b.On) + float64(b.Off))) {

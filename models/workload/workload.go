@@ -35,6 +35,9 @@ const (
 	forKey
 )
 
+// forPhase is the key of the random stream of [InTurn].
+const forPhase uint64 = 0x7068617365
+
 // Next returns request n, counting from 0, or false if there are no more. It takes exactly one draw from r, and derives
 // all other randomness from that.
 func (w Workload) Next(n uint64, r *sim.Rand) (ask Ask, ok bool) {

@@ -95,6 +95,8 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Promises:       promises(p),
 		Stale:          p.Reads == string(ReadStale),
 		Assumes:        p.assumptions(),
+
+		ReadsFromBackups: p.Reads == string(ReadStale),
 	}), nil
 }
 

@@ -18,7 +18,7 @@ type Params struct {
 
 // Protocol declares "kv" for use in scenarios.
 func Protocol() declare.Protocol {
-	return declare.Of(Params{Expiry: time.Hour, Snapshot: 100}, build, declare.Protocol{
+	return declare.Of(Params{Snapshot: 100}, build, declare.Protocol{
 		Name:     "kv",
 		Leading:  []string{},
 		About:    "A single-server key-value store with a durable log and sessions; other nodes redirect clients to the server",

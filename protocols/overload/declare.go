@@ -70,7 +70,7 @@ func Protocol() declare.Protocol {
 }
 
 func build(p Params, nodes int) (declare.Instance, error) {
-	cfg, store := p.config(), kv.ServerConfig{Expiry: time.Hour, Snapshot: 1000}
+	cfg, store := p.config(), kv.ServerConfig{Snapshot: 1000}
 	return counting(p.Workers).Of(declare.Instance{
 		New: func(id sim.NodeID) sim.Process {
 			if id == 0 {

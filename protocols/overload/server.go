@@ -59,10 +59,11 @@ func (s *Server) Init(env *sim.Env) {
 	s.inner.Init(env)
 }
 
-// Receive queues a request, or rejects it if the queue is full.
+// Receive queues a request, or rejects it if the queue is full. It opens a session at once: sessions only make the retries safe,
+// and are no part of the load whose queue is being studied.
 func (s *Server) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 	q, ok := m.(kv.Request)
-	if !ok {
+	if !ok || q.Register {
 		s.inner.Receive(env, from, m)
 		return
 	}

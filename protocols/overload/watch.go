@@ -53,7 +53,7 @@ func (w *Watch) Begin(now sim.Time, _ bool) { w.from = now }
 func (w *Watch) Observe(e *sim.Event) {
 	switch v := e.Value.(type) {
 	case kv.Request:
-		if e.Kind == sim.Send {
+		if e.Kind == sim.Send && !v.Register {
 			w.at(e.Time).Attempts++
 		}
 	case kv.Invoked:

@@ -10,12 +10,22 @@ import (
 // Names of the metrics that count attempts and messages per operation.
 const (
 	AttemptsPerName = "attempts per operation"
+	RetriedName     = "operations retried"
 	MessagesName    = "messages per operation"
 	BetweenName     = "messages between servers per operation"
 )
 
+// ManyRetried is the share of retried operations above which the retries shape a result.
+const ManyRetried = 0.01
+
+// Retried returns the share of the operations that went on after a failed attempt.
+func Retried(c kv.Counts) declare.Measure {
+	retried := min(c.Retried, c.Asked) // an operation of the warm-up may be retried after it
+	return declare.Share(RetriedName, "of operations", float64(retried), float64(c.Asked)).As(measure.KindShare)
+}
+
 // Traffic is an observer that counts, from a given time on, the messages between distinct nodes and the attempts of
-// newly issued operations.
+// newly issued operations. It leaves out the requests and replies that open sessions.
 type Traffic struct {
 	servers      sim.NodeID
 	from         sim.Time
@@ -45,7 +55,7 @@ func (c *Traffic) Observe(e *sim.Event) {
 		}
 		return
 	}
-	if e.From == e.To {
+	if e.From == e.To || kv.OpensSession(e.Value) {
 		return
 	}
 	c.all++

@@ -152,7 +152,7 @@ func (o *ordering) candidates() []row {
 	var general, clocks, own []row
 	for _, r := range table {
 		switch {
-		case !o.has(r.name) || r.leads&(o.Facts|Any) == 0 && !o.showsDamage(r):
+		case !o.has(r.name) || r.leads&(o.Facts|Any) == 0 && !o.showsTrouble(r):
 		case r.roles&ofClocks != 0:
 			clocks = append(clocks, r)
 		default:
@@ -172,12 +172,14 @@ func (o *ordering) candidates() []row {
 	return slices.Concat(general, own, clocks)
 }
 
-// showsDamage reports whether a metric shows an outage, lost writes or stale reads at some point. Those lead whatever the
-// scenario says.
-func (o *ordering) showsDamage(r row) bool {
+// showsTrouble reports whether a metric shows an outage, many retries, lost writes or stale reads at some point. Those lead
+// whatever the scenario says.
+func (o *ordering) showsTrouble(r row) bool {
 	switch r.name {
 	case ByTime:
 		return o.anyPoint(func(p int) bool { return o.mean(p, r.name) < 1 })
+	case meter.RetriedName:
+		return o.anyPoint(func(p int) bool { return o.mean(p, r.name) > meter.ManyRetried })
 	case declare.WritesLost, meter.StaleName:
 		return o.anyPoint(func(p int) bool { return o.mean(p, r.name) > 0 })
 	}
@@ -273,6 +275,8 @@ func (o *ordering) mediansBySite() []string {
 func (o *ordering) isEssential(r row) bool {
 	isStore := o.Facts&Store != 0
 	switch {
+	case r.name == meter.RetriedName:
+		return o.showsTrouble(r)
 	case o.Facts&r.leads&HasDiagram != 0:
 		return true
 	case o.Facts&Compared != 0 && isStore: // a comparison has a line for each figure, where a sweep has a table
@@ -280,7 +284,7 @@ func (o *ordering) isEssential(r row) bool {
 	case o.NamesMetrics() && !isStore: // the user has chosen
 		return false
 	case r.name == ByTime:
-		return o.Facts&HasFaults != 0 || o.showsDamage(r)
+		return o.Facts&HasFaults != 0 || o.showsTrouble(r)
 	}
 	return r.roles&essential != 0
 }

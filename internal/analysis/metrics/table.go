@@ -134,6 +134,7 @@ var table = []row{
 	{name: ByTime, is: served, leads: MayBeDown | HasDiagram | System, answers: faults, roles: OfClients | Tracked | Spotless},
 	{name: meter.AvailabilityName, is: served, leads: Any, answers: loss, roles: OfClients | Spotless | essential,
 		reads: meter.ReadsName, writes: meter.WritesName},
+	{name: meter.RetriedName, roles: OfClients | essential | detail},
 	{name: declare.WritesLost, is: Nature{Kind: Damage}, leads: HasFaults, answers: faults, roles: essential | optional},
 	{name: meter.StaleName, is: Nature{Kind: Damage, Form: BadShare}, leads: Store, answers: clocks | quorums, roles: OfClients | essential | optional},
 	{name: meter.OwnWritesName, is: Nature{Kind: Damage, Form: BadShare}, leads: BackupReads, roles: OfClients | essential | optional | detail},

@@ -64,6 +64,7 @@ var metricGroups = []struct {
 		{"write latency, median", "ms", "Median latency of the other operations."},
 		{"write latency, 99th percentile", "ms", "99th percentile of the latency of the other operations."},
 		{"attempts per operation", "attempts", "Requests sent per operation, retries included."},
+		{"operations retried", "of operations", "Share of operations that went on after an attempt timed out or was refused, whatever their outcome. A redirect or a hedge is no retry."},
 		{"messages per operation", "messages", "All messages divided by operations."},
 		{"messages between servers per operation", "messages", "Server-to-server messages divided by operations."},
 		{"stale reads", "of reads", "Share of reads that returned an outdated value."},

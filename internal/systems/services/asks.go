@@ -12,8 +12,8 @@ import (
 	"lightcone/sim"
 )
 
-// asksOf returns each client's workload. Both arguments may be nil.
-func asksOf(c *scenario.Clients, edits *scenario.Edits) ([]model.Workload, error) {
+// asksOf returns each client's workload. c and edits may be nil.
+func asksOf(c *scenario.Clients, edits *scenario.Edits, seed uint64) ([]model.Workload, error) {
 	if c == nil {
 		return nil, nil
 	}
@@ -21,9 +21,9 @@ func asksOf(c *scenario.Clients, edits *scenario.Edits) ([]model.Workload, error
 	if err != nil {
 		return nil, err
 	}
-	distributions := newDrawn(w)
 	asks := make([]model.Workload, c.Count)
 	for i := range asks {
+		distributions := newDrawn(w, i, c.Count, seed)
 		asks[i] = distributions
 		if c.Requests() != nil {
 			asks[i] = newReplayed(distributions, c.Requests()[i])
@@ -51,13 +51,17 @@ func curveOf(c *scenario.Clients) model.Curve {
 }
 
 // steadyAsks returns the clients' workloads with the given arrivals and no limit on the number of operations.
-func steadyAsks(c *scenario.Clients, w workload.Workload, arrivals workload.Arrivals) []model.Workload {
+func steadyAsks(c *scenario.Clients, w workload.Workload, arrivals workload.Arrivals, seed uint64) []model.Workload {
 	w.Arrivals, w.Think, w.Ops = arrivals, nil, 0
-	var asks model.Workload = newDrawn(w)
-	if c.Requests() != nil {
-		asks = repeated{newReplayed(newDrawn(w), slices.Concat(c.Requests()...))}
+	if c.Requests() != nil { // recorded requests have no constant arrivals, so the clients can share one workload
+		trace := newReplayed(newDrawn(w, 0, c.Count, seed), slices.Concat(c.Requests()...))
+		return slices.Repeat([]model.Workload{repeated{trace}}, c.Count)
 	}
-	return slices.Repeat([]model.Workload{asks}, c.Count)
+	asks := make([]model.Workload, c.Count)
+	for i := range asks {
+		asks[i] = newDrawn(w, i, c.Count, seed)
+	}
+	return asks
 }
 
 // repeated is a workload that samples operations and keys from a trace and issues them at random times.
@@ -71,7 +75,9 @@ func (p repeated) Next(n uint64, r *sim.Rand) (a model.Ask, ok bool) {
 	return a, true
 }
 
-func newDrawn(w workload.Workload) *drawn {
+// newDrawn returns the workload of one of several clients.
+func newDrawn(w workload.Workload, client, clients int, seed uint64) *drawn {
+	w.Arrivals = workload.InTurn(w.Arrivals, client, clients, seed)
 	writes := w.Mix.Put + w.Mix.Append + w.Mix.CompareAndSwap + w.Mix.Delete
 	return &drawn{w, writes / (writes + w.Mix.Get)}
 }

@@ -44,10 +44,6 @@ func capacityOf(o *scenario.Outcome, r *model.Record) findings.Capacity {
 	sizes := b.fixSizes(worst, overloaded)
 	t := loadTest{run: b.run, longest: o.Result.Now.Sub(0), shortest: max(p.cycle, b.healthTime())}
 	c := t.capacity(readingOf(r, r.Faults > 0), r.Faults == 0 && len(r.System.Users.Surges) == 0 && r.System.Users.Curve == nil)
-	// Whether requests from several periodic clients collide at a mostly idle service depends on their phases.
-	if _, periodic := w.Arrivals.(workload.Constant); periodic && clients.Count > 1 && c.Rate > 0 && t.sustained.use[c.Service].taken < 0.5 {
-		return findings.Capacity{}
-	}
 	c.Peak, c.Instances = p.rate, sizes
 	if len(b.faults) > 0 {
 		c.Faults = findings.LastingFaults
@@ -150,7 +146,9 @@ func (b *bench) run(rate float64, length time.Duration, events uint64) (g *readi
 		return nil, 0
 	}
 	system, clients := b.system, b.plan.Scenario.Clients
-	system.Users.Surges, system.Users.Curve, system.Users.Asks = nil, nil, steadyAsks(clients, b.mix, b.peak.arrivals(rate/float64(clients.Count)))
+	system.Users.Surges = nil
+	system.Users.Curve = nil
+	system.Users.Asks = steadyAsks(clients, b.mix, b.peak.arrivals(rate/float64(clients.Count)), b.plan.Seed)
 	system.Users.Start = 0
 	m, err := model.New(system)
 	if err != nil {

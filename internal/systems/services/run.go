@@ -70,7 +70,7 @@ func (x *section) Lanes() []string {
 // Bind implements scenario.System.
 func (x *section) Bind(p *scenario.Plan, edits *scenario.Edits) (open func(*sim.World, scenario.Execution) scenario.Books, err error) {
 	system := x.system
-	system.Users.Asks, err = asksOf(p.Scenario.Clients, edits)
+	system.Users.Asks, err = asksOf(p.Scenario.Clients, edits, p.Seed)
 	if err != nil {
 		return nil, err
 	}

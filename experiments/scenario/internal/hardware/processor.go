@@ -100,6 +100,9 @@ func (m *model) Cost(job sim.Job, r *sim.Rand) time.Duration {
 	if job.Kind == sim.Timeout {
 		return dist.Rounded(sample(m.timer, r))
 	}
+	if kv.OpensSession(job.Value) { // the user's costs are those of the operations
+		return 0
+	}
 	var costs messageCosts
 	if len(m.byType) > 0 {
 		costs = m.byType[typeName(job.Value)]
@@ -141,7 +144,7 @@ func typeName(m sim.Message) string {
 func operationOf(m sim.Message) string {
 	request, ok := m.(kv.Request)
 	switch {
-	case !ok || request.Register:
+	case !ok:
 		return ""
 	case request.Op.Kind == kv.Get:
 		return "read"

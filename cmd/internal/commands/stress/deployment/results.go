@@ -423,7 +423,7 @@ func (p *point) setupLines() []string {
 // factLines is like setupLines, without the timers.
 func (p *point) factLines() []string {
 	facts := slices.DeleteFunc(p.given.Setup(), func(f scenario.Fact) bool {
-		return slices.Contains([]string{"duration", "measured", "faults", "fault budget", "service", "clients"}, f.Topic)
+		return slices.Contains([]string{"duration", "measured", "faults", "fault budget", "service", "clients", "timeout", "retries"}, f.Topic)
 	})
 	return scenario.SetupLines(facts)
 }
