@@ -38,7 +38,8 @@ func (b *batchSizer) split(seeds iter.Seq[uint64]) iter.Seq[[]uint64] {
 	return func(yield func([]uint64) bool) {
 		var next []uint64
 		for seed := range seeds {
-			if next = append(next, seed); len(next) < b.size() {
+			next = append(next, seed)
+			if len(next) < b.size() {
 				continue
 			}
 			if !yield(next) {
@@ -58,7 +59,8 @@ func (r *Tried) passed() bool { return r.Err == nil && r.Mismatch == nil && r.Ou
 func tryBatch(seeds []uint64, try func(uint64) Tried) batch {
 	tried := make([]Tried, 0, len(seeds))
 	for i, seed := range seeds {
-		if tried = append(tried, try(seed)); !tried[i].passed() {
+		tried = append(tried, try(seed))
+		if !tried[i].passed() {
 			break
 		}
 	}
