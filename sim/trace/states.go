@@ -2,6 +2,9 @@ package trace
 
 import (
 	"lightcone/sim"
+	"slices"
+	"strconv"
+	"strings"
 )
 
 // addStates adds crashes, pauses and roles, including those that began before the window.
@@ -179,11 +182,23 @@ func (l *layout) addBands() {
 	}
 }
 
+// isMadeUp reports whether a scenario has made up the name of a partition, such as cut-2 or isolate-1.n0. Such a name only ties a
+// heal to its partition, which a band does by itself.
+func isMadeUp(name string) bool {
+	kind, rest, _ := strings.Cut(name, "-")
+	number, _, _ := strings.Cut(rest, ".")
+	_, err := strconv.Atoi(number)
+	return err == nil && slices.Contains([]string{"cut", "isolate", "mute", "deafen"}, kind)
+}
+
 // addBand adds a partition between the events that made and healed it. If healed is -1, it extends to the end of the
 // window.
 func (l *layout) addBand(made, healed int) {
 	e := l.event(made)
 	b := band{label: partition(e.Text), event: made, healed: healed, apart: make([]bool, len(l.lanes))}
+	if isMadeUp(e.Text) {
+		b.label = "partition"
+	}
 	b.label += " " + l.names.sides(e.Cut)
 	for _, id := range l.lanes {
 		x0, x1 := 0.0, 1.0

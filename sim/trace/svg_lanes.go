@@ -12,7 +12,11 @@ import (
 func (p *drawing) drawBands() {
 	for n := range p.bands {
 		b := &p.bands[n]
-		p.open("partition", p.sentence(b.event))
+		title := p.sentence(b.event)
+		if isMadeUp(p.event(b.event).Text) {
+			title = b.label
+		}
+		p.open("partition", title)
 		var edge, back []point
 		overhang := p.gap / 3
 		for row := range p.lanes {
