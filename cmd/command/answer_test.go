@@ -225,7 +225,7 @@ func TestExpectTakesAnyPercentile(t *testing.T) {
 
 func TestReportPutsUndecidedRunsAndNotesFirst(t *testing.T) {
 	inEmptyDir(t)
-	const deaf = "{protocol: kv, nodes: 1, duration: 1s, seeds: 3, clients: {count: 1, timeout: 100ms}, vary: {network.loss: [0, 1]}}"
+	const deaf = "{protocol: kv, nodes: 1, duration: 1s, seeds: 3, clients: {count: 1, timeout: 100ms, workload: {}}, vary: {network.loss: [0, 1]}}"
 	require.NoError(t, os.WriteFile("deaf.yaml", []byte(deaf), 0o644))
 	_, out, _ := lightcone(t, "sweep", "deaf.yaml", "--out", "a")
 	require.Contains(t, out, "3 undecided")
@@ -286,7 +286,7 @@ func TestUsersCheckNamedRecordKeepsItsName(t *testing.T) {
 func TestWideGridKeepsItsFirstAndLastColumns(t *testing.T) {
 	t.Setenv("COLUMNS", "100")
 	inEmptyDir(t)
-	const text = "{protocol: kv, nodes: 1, duration: 1ms, clients: {count: 1, timeout: 1s}, metrics: [operations], seeds: 1}"
+	const text = "{protocol: kv, nodes: 1, duration: 1ms, clients: {count: 1, timeout: 1s, workload: {}}, metrics: [operations], seeds: 1}"
 	require.NoError(t, os.WriteFile("wide.yaml", []byte(text), 0o644))
 	var values []string
 	for i := range 20 {

@@ -22,7 +22,7 @@ import (
 func served(t *testing.T, protocol string, seed uint64) *scenario.Outcome {
 	t.Helper()
 	name := "served.yaml"
-	text := "name: served\nprotocol: " + protocol + "\nnodes: 3\nduration: 3s\nnetwork: {latency: \"uniform(1ms, 10ms)\", loss: 0.05}\nclients: {count: 3, timeout: 100ms, retry: {policy: exponential, base: 50ms}}\nchecks: [linearizable]\n"
+	text := "name: served\nprotocol: " + protocol + "\nnodes: 3\nduration: 3s\nnetwork: {latency: \"uniform(1ms, 10ms)\", loss: 0.05}\nclients: {count: 3, timeout: 100ms, retry: {policy: exponential, base: 50ms}, workload: {}}\nchecks: [linearizable]\n"
 	require.NoError(t, result.SaveFile(name, []byte(text)))
 	return outcome(t, name, seed)
 }

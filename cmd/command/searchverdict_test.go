@@ -326,7 +326,7 @@ func TestHuntNeedsItsGoalsUnlessItsBudgetIsCut(t *testing.T) {
 
 func TestHuntNeedsToExamineEachPromise(t *testing.T) {
 	inEmptyDir(t)
-	putFile(t, "store.yaml", "{protocol: kv, nodes: 1, duration: 300ms, network: {latency: 'uniform(1ms, 9ms)'}, clients: {count: 2, timeout: 50ms}}")
+	putFile(t, "store.yaml", "{protocol: kv, nodes: 1, duration: 300ms, network: {latency: 'uniform(1ms, 9ms)'}, clients: {count: 2, timeout: 50ms, workload: {}}}")
 	for _, c := range []struct {
 		mix, checks string
 		want        int

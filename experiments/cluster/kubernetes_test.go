@@ -51,7 +51,7 @@ func TestKubernetesCarriesALargePlan(t *testing.T) {
 	for i := range 150_000 {
 		load = fmt.Appendf(load, "%g,%d\n", float64(i)/1000, 10+i%7)
 	}
-	const large = "protocol: kv\nnodes: 1\nduration: 5s\nnetwork: lan\nclients: {count: 1, timeout: 1s, trace: load.csv}\nseeds: 2\n"
+	const large = "protocol: kv\nnodes: 1\nduration: 5s\nnetwork: lan\nclients: {count: 1, timeout: 1s, trace: load.csv, workload: {}}\nseeds: 2\n"
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "load.csv"), load, 0o644))
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "scenario.yaml"), []byte(large), 0o644))
 	shell(t, dir, "lightcone", "plan", "scenario.yaml", "--out", "my plan")

@@ -79,6 +79,7 @@ func (c *checker) network() {
 		}
 	}
 	c.delay(n.Latency, "$.network.latency")
+	c.delay(n.Jitter, "$.network.jitter") // a negative sample adds nothing, so it would raise the mean
 	c.delay(c.Disk.Latency, "$.disk.latency")
 	if n.Jitter != nil && n.Matrix == "" {
 		c.bad("$.network.jitter", "jitter without a matrix", "a matrix, or a latency distribution instead")

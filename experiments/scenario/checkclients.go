@@ -119,6 +119,7 @@ func (c *checker) serving() []string {
 }
 
 func (c *checker) clientRegions() {
+	c.printable("$.clients.regions", c.Clients.Regions)
 	if c.has("clients", "regions") && !c.has("regions") && c.system == nil {
 		c.bad("$.clients.regions", "regions only for the clients", "regions for the nodes too")
 	}

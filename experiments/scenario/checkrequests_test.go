@@ -18,6 +18,7 @@ duration: 10s
 clients:
   count: 2
   timeout: 1s
+  workload: {}
   trace: |
     time,client,operation,key,value
     1.5,ann,put,color,blue
@@ -93,13 +94,13 @@ func TestRequestsDueWhileDownAreReported(t *testing.T) {
 
 func TestRequestsThatCannotBe(t *testing.T) {
 	for set, want := range map[string]string{
-		"duration=1s":                                         "got no row that lies within the run, which lasts 1s: the first request is at 1.5s, want times since the start",
-		"clients.workload.rate=5/s":                           "$.clients.workload.rate: got rate together with a trace",
-		"clients.trace=none":                                  `$.clients.trace: got "none", want the name of a CSV file`,
-		"clients.trace=none.csv":                              "$.clients.trace: got none.csv, but no files can be read here",
-		`clients.trace="time\n"`:                              "got a trace without requests",
-		`clients.trace="time,op\n2026-01-05 10:00:01,get\n"`:  "want the moment at which the run starts, such as zero: 2026-01-05 10:00:00",
-		`clients={count: 1, timeout: 1s, zero: "2026-01-05"}`: "$.clients.zero: got zero without a trace",
+		"duration=1s":                                        "got no row that lies within the run, which lasts 1s: the first request is at 1.5s, want times since the start",
+		"clients.workload.rate=5/s":                          "$.clients.workload.rate: got rate together with a trace",
+		"clients.trace=none":                                 `$.clients.trace: got "none", want the name of a CSV file`,
+		"clients.trace=none.csv":                             "$.clients.trace: got none.csv, but no files can be read here",
+		`clients.trace="time\n"`:                             "got a trace without requests",
+		`clients.trace="time,op\n2026-01-05 10:00:01,get\n"`: "want the moment at which the run starts, such as zero: 2026-01-05 10:00:00",
+		`clients={count: 1, timeout: 1s, zero: "2026-01-05", workload: {}}`: "$.clients.zero: got zero without a trace",
 	} {
 		_, err := known.Read("a.yaml", []byte(replayedRequests), set)
 		require.ErrorContains(t, err, want, set)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"lightcone/experiments/scenario/internal/skew"
 	"lightcone/internal/analysis/meter"
@@ -192,6 +193,9 @@ func (c *checker) population() {
 	if c.system == nil && !c.has("nodes") && !c.has("regions") {
 		c.bad("$.nodes", "nothing", "the number of nodes (or regions, for one node in each)")
 	}
+	if c.system == nil {
+		c.printable("$.regions", c.Regions)
+	}
 	if c.Network.Matrix == "" {
 		return
 	}
@@ -206,6 +210,15 @@ func (c *checker) population() {
 		if !slices.Contains(known, r) {
 			v, path := c.regionAt(i)
 			c.problems = append(c.problems, v.Problem(path, strconv.Quote(document.Shorten(r, 60))+", which is not in the matrix", document.OneOf(r, known)))
+		}
+	}
+}
+
+// printable refuses the names in a list that have a control character, since the output prints them as they are.
+func (c *checker) printable(path string, names []string) {
+	for i, name := range names {
+		if strings.ContainsFunc(name, unicode.IsControl) && !c.isOld() {
+			c.bad(document.Element(path, i), strconv.Quote(document.Shorten(name, 60)), "a name without control characters")
 		}
 	}
 }

@@ -86,7 +86,7 @@ func TestFaultsAndClients(t *testing.T) {
 // A client's configuration matches the scenario.
 func TestClientConfig(t *testing.T) {
 	s := scenarioOf(t, served, `clients={count: 1, timeout: 50ms, deadline: 1s, hedge: 10ms, tokens: true, sticky: true, repeat: true, lanes: 3,
-		retry: {policy: equal-jitter, base: 5ms, cap: 2s, attempts: 7, budget: {tokens: 10, ratio: 0.1}}}`)
+		retry: {policy: equal-jitter, base: 5ms, cap: 2s, attempts: 7, budget: {tokens: 10, ratio: 0.1}}, workload: {}}`)
 	c := s.client(0)
 	require.Equal(t, kv.EqualJitter{Base: 5 * time.Millisecond, Cap: 2 * time.Second, Attempts: 7}, c.Retry)
 	require.Equal(t, kv.Budget{Max: 10, Ratio: 0.1}, c.Budget)

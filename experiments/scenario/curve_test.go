@@ -13,7 +13,7 @@ import (
 
 func TestClientsOfAProtocolFollowALoadCurve(t *testing.T) {
 	dir := fstest.MapFS{"load.csv": {Data: []byte("time,rps\n0,20\n4,0\n8,100\n12,0\n20,5\n")}}
-	s, err := known.ReadIn(dir, "x.yaml", []byte("protocol: raft\nnodes: 3\nduration: 16s\nclients: {count: 4, timeout: 1s, sticky: true, trace: load.csv}"))
+	s, err := known.ReadIn(dir, "x.yaml", []byte("protocol: raft\nnodes: 3\nduration: 16s\nclients: {count: 4, timeout: 1s, sticky: true, trace: load.csv, workload: {}}"))
 	require.NoError(t, err)
 	require.Len(t, s.Reservations(), 1, "the last row is after the end")
 	execute := func(p *Plan, err error) *Outcome {
@@ -63,7 +63,7 @@ func TestATableOfTimesAndValuesSaysHowItWasRead(t *testing.T) {
 		{even + ", column: value", true, `^$`},
 		{even + ", load-factor: 2", true, `^$`},
 	} {
-		s, err := known.ReadIn(fstest.MapFS{}, "x.yaml", []byte("protocol: raft\nnodes: 3\nduration: 5s\nclients: {count: 1, timeout: 1s, trace: "+c.clients+"}"))
+		s, err := known.ReadIn(fstest.MapFS{}, "x.yaml", []byte("protocol: raft\nnodes: 3\nduration: 5s\nclients: {count: 1, timeout: 1s, trace: "+c.clients+", workload: {}}"))
 		require.NoError(t, err, c.clients)
 		require.Equal(t, c.curve, s.Clients.Curve() != nil, c.clients)
 		require.Regexp(t, c.note, strings.Join(s.Reservations(), "\n"), c.clients)

@@ -13,7 +13,7 @@ import (
 	"lightcone/sim/measure"
 )
 
-const elected = "protocol: raft\nnodes: 5\nduration: 5s\nclients: {count: 3, timeout: 500ms, sticky: true, retry: {policy: exponential, base: 50ms}}\nnetwork: {latency: 5ms}\n"
+const elected = "protocol: raft\nnodes: 5\nduration: 5s\nclients: {count: 3, timeout: 500ms, sticky: true, retry: {policy: exponential, base: 50ms}, workload: {}}\nnetwork: {latency: 5ms}\n"
 
 // leads tracks the leader by observing badges.
 type leads struct{ since []measure.Reign }

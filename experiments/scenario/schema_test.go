@@ -17,7 +17,7 @@ nodes: 5
 duration: 9s
 params: {heartbeat: 50ms, pre-vote: true, window: 3}
 network: {latency: 5ms, loss: 0.1, reorder: {share: 0.1, by: 3ms}}
-clients: {count: 2, timeout: 1s, retry: {policy: fixed, base: 20ms}}
+clients: {count: 2, timeout: 1s, retry: {policy: fixed, base: 20ms}, workload: {}}
 faults:
 - {kind: partition, nodes: [0, 1], at: 5s, for: 1s}
 - {kind: crash, node: leader, at: 5s}

@@ -74,7 +74,7 @@ func TestSitesExpand(t *testing.T) {
 		{"no clients", fiveServers + "clients: []\nduration: 1s", map[string]string{"clients": ""}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			s, err := readSites(c.text)
+			s, err := readSites(c.text, "rtt=30ms")
 			require.NoError(t, err)
 			for path, want := range c.want {
 				got := ""
@@ -105,7 +105,7 @@ func TestFaultsNameSites(t *testing.T) {
 }
 
 func TestLoneServerIsCutOffFromItsClients(t *testing.T) {
-	const lone = raftIn + "{east: 1, edge: 0}\n" // the clients are n1 in east and n2 in edge
+	const lone = raftIn + "{east: 1, edge: 0}\nrtt: 2ms\n" // the clients are n1 in east and n2 in edge
 	assert.Equal(t, faultOf(t, lone, "kind: partition, from: [leader], to: [1, 2]"), faultOf(t, lone, "partition: leader"))
 	assert.Equal(t, faultOf(t, lone, "kind: partition, from: [0, 1], to: [2]"), faultOf(t, lone, "partition: east"))
 }
@@ -127,7 +127,7 @@ func TestRoundTripsExpand(t *testing.T) {
 	}{
 		{"one for all", "[a, b, c]\nrtt: 30ms", map[string]time.Duration{"a b": 30 * ms, "c b": 30 * ms, "a a": ms}},
 		{"pairs", "[a, b, c]\nrtt: {b-a: 10ms, c: 0.2ms, default: 50ms}", map[string]time.Duration{"a b": 10 * ms, "b a": 10 * ms, "a c": 50 * ms, "c c": ms / 5, "b b": ms}},
-		{"none", "[a, b]", map[string]time.Duration{"a b": 2 * ms}},
+		{"none in a file of an earlier version", "[a, b]\ndefaults: 0.13.0", map[string]time.Duration{"a b": 2 * ms}},
 		{"hyphens", "[dc-1, dc-2, dc]\nrtt: {dc-1-dc-2: 7ms, dc-dc-1: 8ms, dc-2-dc: 9ms, dc-2: 3ms}",
 			map[string]time.Duration{"dc-1 dc-2": 7 * ms, "dc dc-1": 8 * ms, "dc dc-2": 9 * ms, "dc-2 dc-2": 3 * ms}},
 		{"AWS", "[us-east-1, eu-west-1]", map[string]time.Duration{"us-east-1 eu-west-1": measured}},
@@ -201,9 +201,9 @@ var invalidSites = []struct {
 		{"sea.a", "zones go inside their site"}, {"1st", "start with a letter"}, {"new york", "letters (a-z, A-Z), digits"}, {"x/y", "letters (a-z, A-Z), digits"}, {"zzz", "up to 40"},
 	}},
 	{"names that metrics confuse", raftIn + "[us-a, US_A]", []wantedProblem{{"US_A", "each site once"}}},
-	{"keys that say the same", raftIn + "[a, b]\nnodes: 7\nregions: [x]", []wantedProblem{{"7", "both sites and nodes"}, {"[x]", "both sites and regions"}}},
-	{"learners twice", raftIn + "{a: 2, b: learner}\nparams: {learners: [0]}", []wantedProblem{{"[0]", "only one of them"}}},
-	{"roles that quorum lacks", "protocol: quorum\nsites: {a: 3, b: learner, c: witness}", []wantedProblem{
+	{"keys that say the same", raftIn + "[a, b]\nnodes: 7\nregions: [x]\nrtt: 2ms", []wantedProblem{{"7", "both sites and nodes"}, {"[x]", "both sites and regions"}}},
+	{"learners twice", raftIn + "{a: 2, b: learner}\nparams: {learners: [0]}\nrtt: 2ms", []wantedProblem{{"[0]", "only one of them"}}},
+	{"roles that quorum lacks", "protocol: quorum\nsites: {a: 3, b: learner, c: witness}\nrtt: 2ms", []wantedProblem{
 		{"learner", "quorum has no learners"}, {"witness", "quorum has no witnesses"},
 	}},
 
@@ -219,7 +219,7 @@ var invalidSites = []struct {
 
 	{"unknown site of clients", fiveServers + "clients: [south]", []wantedProblem{{"south", "west"}}},
 	{"unknown target", fiveServers + "faults: [{crash: eats}]", []wantedProblem{{"eats", "east"}}},
-	{"target without servers", raftIn + "{a: 3, edge: 0}\nfaults: [{crash: [edge, 0]}]", []wantedProblem{{"edge, 0", "a place with servers"}}},
+	{"target without servers", raftIn + "{a: 3, edge: 0}\nfaults: [{crash: [edge, 0]}]\nrtt: 2ms", []wantedProblem{{"edge, 0", "a place with servers"}}},
 	{"partition of the only site", raftIn + "{east: 3}\nfaults: [{partition: east }]", []wantedProblem{{"east }", "a second site"}}},
 	{"role and site on one side", fiveServers + "faults: [{partition: [west, leader]}]", []wantedProblem{{"leader", "only sites, zones and numbers"}}},
 	{"random fault of two sites", fiveServers + "faults: [{crash: [east, west], mtbf: 9s, mttr: 1s}]", []wantedProblem{{"[east", "one site or zone in each random fault"}}},
@@ -270,7 +270,7 @@ func TestSitesAtTheirLimits(t *testing.T) {
 	require.NoError(t, err)
 	assert.Equal(t, 50, s.NodeCount())
 
-	s, err = readSites("protocol: idle\nduration: 1s\nsites: {a: 600, " + strings.Repeat("z", 40) + ": 400}")
+	s, err = readSites("protocol: idle\nduration: 1s\nsites: {a: 600, " + strings.Repeat("z", 40) + ": 400}\nrtt: 2ms")
 	require.NoError(t, err)
 	assert.Equal(t, 1000, s.NodeCount())
 }

@@ -51,7 +51,7 @@ func TestIdleClientsAreNoStall(t *testing.T) {
 	require.Equal(t, sim.Pass, input(t, "idle-counts-as-stall", 1).Overall())
 
 	// The latency is the longest that the guarantee covers, so many requests are in flight before the first response.
-	const text = "protocol: kv\nnodes: 1\nduration: 100s\nnetwork: {latency: 625ms}\nclients: {count: 70, timeout: 2s}\nchecks: [progress]\n"
+	const text = "protocol: kv\nnodes: 1\nduration: 100s\nnetwork: {latency: 625ms}\nclients: {count: 70, timeout: 2s, workload: {}}\nchecks: [progress]\n"
 	for name, sets := range map[string][]string{
 		"late start":        {"clients.start=95s", "clients.workload={loop: open, rate: 10/s}"},
 		"long think times":  {"clients.workload.think=30s"},
@@ -73,7 +73,7 @@ func TestStallIsCaughtDespiteIdleTime(t *testing.T) {
 	const text = `protocol: raft
 nodes: 3
 duration: 60s
-clients: {count: 1, timeout: 100ms}
+clients: {count: 1, timeout: 100ms, workload: {}}
 faults: [{kind: omit-receive, node: leader, p: 0.9999999, at: 5s}]
 `
 	for name, sets := range map[string][]string{

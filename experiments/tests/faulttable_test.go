@@ -58,7 +58,7 @@ var faultCases = map[string]struct{ keys, with string }{
 func TestEveryFaultHasAnEffectOrIsRefused(t *testing.T) {
 	const (
 		common = "duration: 1500ms\nnetwork: {latency: 2ms}\n"
-		raft   = common + "protocol: raft\nnodes: 3\nclients: {count: 2, timeout: 100ms}\n"
+		raft   = common + "protocol: raft\nnodes: 3\nclients: {count: 2, timeout: 100ms, workload: {}}\n"
 		users  = "clients: {to: api, timeout: 100ms, workload: {loop: open, rate: 100/s}}\n"
 		disks  = "disk-slow disk-full lose-writes tear-writes rot"
 	)

@@ -150,7 +150,7 @@ func sampleInputs() map[string]sample {
 			return s.Matrix(), nil
 		}},
 		"requests": {table: rows{{"time", "operation", "key"}, {"0.5", "put", "color"}, {"1.25", "get", "color"}}, read: func(t *testing.T, data []byte) (any, error) {
-			s, err := withFile(t, "protocol: kv\nnodes: 1\nduration: 9s\nclients: {count: 1, timeout: 1s, trace: x.csv}\n", data)
+			s, err := withFile(t, "protocol: kv\nnodes: 1\nduration: 9s\nclients: {count: 1, timeout: 1s, trace: x.csv, workload: {}}\n", data)
 			if err != nil {
 				return nil, err
 			}

@@ -73,7 +73,7 @@ func TestFaultThatIsMeantIsNotNamed(t *testing.T) {
 	} {
 		require.Empty(t, missesOf(t, shortQuorum+"faults: ["+faults+"]", strings.Fields(set)...), faults)
 	}
-	require.Empty(t, missesOf(t, shortRaft+"network: lan\nclients: {count: 2, timeout: 1s}\nfaults: [{kind: crash, node: 3, at: 2s}]"))
+	require.Empty(t, missesOf(t, shortRaft+"network: lan\nclients: {count: 2, timeout: 1s, workload: {}}\nfaults: [{kind: crash, node: 3, at: 2s}]"))
 	// The fault waits for the first election, which ends after the warm-up.
 	require.Empty(t, missesOf(t, shortRaft+"warm-up: 100ms\nfaults: [{crash: leader, at: 50ms}]"))
 }

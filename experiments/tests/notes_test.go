@@ -100,7 +100,7 @@ func TestNotesAppearOnlyWithTheirCause(t *testing.T) {
 		{"links are FIFO", "lamport-mutex, network: {latency: 'uniform(1ms, 90ms)'}", "network.fifo=true"},
 		{"no message is lost", "lamport-mutex, network: {loss: 0.5}", "network.loss=0"},
 		{"no message is duplicated", "contention, network: {duplicate: 1}", "network.duplicate=0"},
-		{"can take effect twice", "kv, clients: {count: 1, timeout: 1s}, network: {duplicate: 0.1}", "clients.tokens=true"},
+		{"can take effect twice", "kv, clients: {count: 1, timeout: 1s, workload: {}}, network: {duplicate: 0.1}", "clients.tokens=true"},
 		{"at most 99ms", "generals, network: {latency: 150ms}", "network.latency=90ms"},
 		{"at most 1 faulty node", "generals, faults: [{kind: lie, how: silent, nodes: [1, 2], at: 0s}]", "faults[0].nodes=[1]"},
 		{"faulty for at most 500ms", "quorum, params: {grace: 1s}, faults: [{kind: crash, node: 1, at: 1s, for: 600ms}]", "params.grace=2s"},

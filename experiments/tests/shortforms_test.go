@@ -268,10 +268,3 @@ func TestRemovedDefaultOfShortClientsStaysRemoved(t *testing.T) {
 	require.Zero(t, s.Clients.Deadline)
 	require.True(t, s.Clients.Tokens)
 }
-
-func TestMappingWithATimeoutHasOnlyItsOwnKeys(t *testing.T) {
-	s, err := experiments.Catalog().Read("load.yaml", []byte(shortRaft+"clients: {count: 2}"), "clients.timeout=1s")
-	require.NoError(t, err)
-	require.Equal(t, "{count: 2, timeout: 1s}", s.Document().Get("clients").Typable())
-	require.NotEmpty(t, s.Derived())
-}

@@ -23,7 +23,7 @@ network:
     east,north,20
     west,north,45
 duration: 200ms
-clients: {count: 3, timeout: 1s, regions: [west, north]}
+clients: {count: 3, timeout: 1s, regions: [west, north], workload: {}}
 `
 
 func TestSetupLinesDescribeTheSites(t *testing.T) {

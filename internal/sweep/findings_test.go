@@ -161,7 +161,7 @@ func TestOnlyTheScreenLimitsTheFindingsOfAGrid(t *testing.T) {
 	s := swept(t, `protocol: kv
 nodes: 1
 duration: 100ms
-clients: {count: 1, timeout: 1s}
+clients: {count: 1, timeout: 1s, workload: {}}
 seeds: 2
 vary: {network.latency: [1ms, 2ms], clients.count: [1, 2]}
 metrics: [throughput, latency_p50, latency_p99, availability]
@@ -203,7 +203,7 @@ func TestFindingsOfLowerBounds(t *testing.T) {
 
 // Every metric that a scenario names gets a finding.
 func TestFindingsOfWhatIsMeasured(t *testing.T) {
-	const text = "protocol: kv\nnodes: 1\nduration: 2s\nclients: {count: 1, timeout: 100ms}\nseeds: 2\n"
+	const text = "protocol: kv\nnodes: 1\nduration: 2s\nclients: {count: 1, timeout: 100ms, workload: {}}\nseeds: 2\n"
 	require.Len(t, swept(t, text+"measure: [error rate, availability, commands, attempts per operation]\n", Options{}).findings(), 4)
 	require.Regexp(t, "Read availability.* Write availability.* Latency .median.", swept(t, text, Options{}).findings())
 }

@@ -396,7 +396,7 @@ func TestOverridesInVain(t *testing.T) {
 	const text = `protocol: kv
 nodes: 1
 duration: 2s
-clients: {count: 1, timeout: 100ms}
+clients: {count: 1, timeout: 100ms, workload: {}}
 seeds: 2
 vary:
   network.loss: [0, 0.1]

@@ -31,7 +31,7 @@ var writtenFiles = map[string]string{
   clients: {count: 1, timeout: 1s, workload: {think: 1s}}}`,
 	"mesh.yaml":        `{protocol: quorum, regions: [a, b], nodes: 3, network: {matrix: partial-mesh.csv}, clients: 3}`,
 	"partial-mesh.csv": "from,to,ms\na,b,10\na,a,1\n",
-	"log.yaml":         `{protocol: raft, nodes: 3, duration: 1s, clients: {count: 1, timeout: 1s, trace: requests.csv}}`,
+	"log.yaml":         `{protocol: raft, nodes: 3, duration: 1s, clients: {count: 1, timeout: 1s, trace: requests.csv, workload: {}}}`,
 	"requests.csv":     "time,operation,key\n0.5,put,a\n",
 	"_req.csv":         "time,operation,key\n0.5,put,a\n",
 	"fast.yaml":        `{protocol: raft, nodes: 3, duration: 12s, network: lan, timers: auto, clients: 3}`,

@@ -29,7 +29,7 @@ func TestStepOfAClientsClockIsNoWait(t *testing.T) {
 
 func TestSlightDelayOfAClientHidesNoStall(t *testing.T) {
 	byTime := func(more ...string) float64 {
-		sets := []string{"duration=6s", "clients={count: 1, timeout: 100ms}", "disk.latency=1ms",
+		sets := []string{"duration=6s", "clients={count: 1, timeout: 100ms, workload: {}}", "disk.latency=1ms",
 			"faults[]={kind: disk-slow, nodes: [0, 1, 2], factor: 10000, at: 2s}"}
 		return metricOf(t, outcomeOf(t, "raft", append(sets, more...)...), result.ByTimeName).Value
 	}

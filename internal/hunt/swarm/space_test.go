@@ -154,6 +154,6 @@ func TestFailoverRunsHaveOneFaultOnTheLeader(t *testing.T) {
 		return runs
 	}
 	// Of 300 runs, about 114 are failover runs, and four in five of those isolate the leader.
-	require.InDelta(t, 91, isolatedOnly(crashing+partitions+"clients: {count: 3, timeout: 150ms}"), 35)
+	require.InDelta(t, 91, isolatedOnly(crashing+partitions+"clients: {count: 3, timeout: 150ms, workload: {}}"), 35)
 	require.Less(t, isolatedOnly(crashing+partitions), 30, "without clients, nobody would see a stale read")
 }

@@ -18,7 +18,7 @@ func TestFastestAnswers(t *testing.T) {
 regions: [us-east-1, us-east-2, eu-west-1]
 duration: 1s
 network: {matrix: aws}
-clients: {count: 2, timeout: 1s, regions: [us-east-1, eu-west-1]}
+clients: {count: 2, timeout: 1s, regions: [us-east-1, eu-west-1], workload: {}}
 `)
 	bounds, err := fastestAnswers(s)
 	require.NoError(t, err)

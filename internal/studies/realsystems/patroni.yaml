@@ -1,4 +1,4 @@
-# If you lower the timeout, lower the lease too, since a failover waits for both.
+# If you lower the timeout, lower loop_wait and retry_timeout too, since a failover also waits for their sum.
 # The writes that a crash loses follow from params.lag, so set that to the lag that you measure.
 #
 # Sources: patroni/config.py, patroni/ha.py, patroni/postgresql/sync.py and docs/ha_multi_dc.rst in
@@ -22,7 +22,7 @@ params:
   reads: local
   ping: 10s # loop_wait
   timeout: 30s # ttl
-  lease: 20s # loop_wait + retry_timeout, after which a primary without etcd begins to demote itself
+  retry_timeout: 10 # after loop_wait + retry_timeout, which is params.lease, a primary without etcd begins to demote itself
   witnesses: 3 # the members of etcd
   witness-timeout: 1s # etcd's --election-timeout
 clients: 3
@@ -49,7 +49,7 @@ aliases:
       timeout >= 2 * lease - ping: Patroni shortens its timers unless loop_wait + 2 * retry_timeout is at most ttl
   loop_wait: {param: ping, unit: 1s, follows: {lease: $ + lease - ping}}
   synchronous_node_count: {param: standbys}
-  retry_timeout: {hint: "set params.lease to loop_wait + retry_timeout, such as params.lease=20s for the defaults"}
+  retry_timeout: {param: lease, unit: 1s, as: $ + ping}
   synchronous_mode:
     means: {"on": params.replication=sync, "true": params.replication=sync, "off": params.replication=async, "false": params.replication=async}
     hint: "for on, set params.replication=sync; quorum has no equivalent, and params.replication=semi-sync with params.standbys=0 comes nearest"

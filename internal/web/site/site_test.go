@@ -49,7 +49,7 @@ func TestWhatThePageAsksOfItsFirstScenario(t *testing.T) {
 	require.Contains(t, table.Error, "a.csv:2:")
 	require.Zero(t, table.Line, "the mistake is not in the scenario")
 	require.Equal(t, 8, run(engine.Question{Source: "nodez: 3\n"}).Line)
-	require.Contains(t, run(engine.Question{Set: []string{"clients={count: 5000, timeout: 1s}"}}).Error, "want at most")
+	require.Contains(t, run(engine.Question{Set: []string{"clients={count: 5000, timeout: 1s, workload: {}}"}}).Error, "want at most")
 
 	skips := run(engine.Question{Source: "availability: {window: 1s}\nfaults: [{kind: crash, node: 0, at: 3s, for: 4s}]\n"})
 	require.Equal(t, []engine.Skip{{At: 1e9, Sum: 3e9 - 1e9}, {At: 2e9, Sum: 7e9 - 2e9}}, skips.Skips, skips.Error)

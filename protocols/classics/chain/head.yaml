@@ -7,6 +7,7 @@ network: {latency: 8ms, fifo: true}
 clients:
   count: 1
   timeout: 100ms
+  workload: {}
   retry: {policy: fixed, base: 1ms}
   repeat: true
   trace: |

@@ -7,6 +7,7 @@ network: {latency: 8ms, fifo: true}
 clients:
   count: 1
   timeout: 100ms
+  workload: {}
   trace: |
     time,operation,key
     2ms,put,x

@@ -2,7 +2,7 @@
 nodes: 3
 duration: 4s
 protocol: quorum
-clients: {count: 3, timeout: 200ms}
+clients: {count: 3, timeout: 200ms, workload: {loop: closed}}
 faults: [{isolate: 0, at: 1s, for: 2s}]
 seeds: 2
 vary:

@@ -61,7 +61,7 @@ func Of(starter *scenario.Scenario, also []string) (*scenario.Scenario, kinds.Li
 			w.sets = append(w.sets, set)
 			later = append(later, networkKeys(starter)...)
 			later = append(later, w.reorderingAdversary(set)...)
-		case "clients.rate": // as a short form, it would give the hunt's clients the defaults of the short ones
+		case "clients.rate": // a swarm knows the keys that it must not vary only by their long names
 			later = append(later, overrideOf(starter, "clients.workload.rate")...)
 		case "clients.reads":
 			later = append(later, overrideOf(starter, "clients.workload.mix")...)

@@ -24,7 +24,7 @@ type alias struct {
 	Hint  string        `yaml:"hint" jsonschema:"minLength=1" jsonschema_description:"what to set instead; the name is refused with this text"`
 	Role  string        `yaml:"role" jsonschema:"minLength=1" jsonschema_description:"the target of a fault that the name stands for: a role, witnesses or all"`
 
-	As      string            `yaml:"as" jsonschema_description:"with param: a formula for the parameter's value, in which $ is that of the alias, such as $ + 1s"`
+	As      string            `yaml:"as" jsonschema_description:"with param: a formula for the parameter's value, in which $ is that of the alias, such as $ + 1s or $ + ping"`
 	Means   map[string]string `yaml:"means" jsonschema_description:"with hint: the override that a value stands for, such as {'on': params.replication=sync}. The key any covers whole numbers, for which $ stands"`
 	Follows map[string]string `yaml:"follows" jsonschema_description:"with param: the parameters that change if an override changes this one, each with a formula, such as {hand-off: 0.5 * $}"`
 	When    []string          `yaml:"when" jsonschema_description:"the values for which follows applies; default: all"`
@@ -83,8 +83,8 @@ func (x *expander) readAliases() {
 	}
 }
 
-// valueOf returns the value of an alias's parameter, given that of the alias.
-func (x *expander) valueOf(a alias, v *document.Value) *document.Value {
+// valueOf returns the value of an alias's parameter, given that of the alias. params has the parameters that its formula names.
+func (x *expander) valueOf(a alias, v, params *document.Value) *document.Value {
 	number, err := strconv.ParseFloat(v.Raw, 64) // real systems also take a number in quotes
 	if v.Shape == document.Number {
 		q, _ := document.QuantityOf(v)
@@ -99,7 +99,7 @@ func (x *expander) valueOf(a alias, v *document.Value) *document.Value {
 		}
 		v = generated(amount.Short(time.Duration(nanoseconds)), v)
 	}
-	if d, ok := sumOf(a.As, durationsIn(new(document.Value), v)); ok {
+	if d, ok := sumOf(a.As, durationsIn(params, v)); ok {
 		return generated(amount.Short(d), v)
 	}
 	return v
@@ -112,11 +112,11 @@ func (x *expander) unaliasParams(params *document.Value) (renamed []*document.Ke
 	}
 	for _, k := range slices.Clone(params.Keys) {
 		a := x.aliases[k.Name]
-		if a.Param == "" {
+		if a.Param == "" || a.isRelative() {
 			continue
 		}
 		x.Used = true
-		k.Value = x.valueOf(a, k.Value)
+		k.Value = x.valueOf(a, k.Value, params)
 		if a.Param == k.Name { // the alias only adds a unit
 			continue
 		}
@@ -159,14 +159,21 @@ func (x *expander) unaliased(overrides []Override) []Override {
 		if a.Param != "" {
 			x.Used = true
 			param = a.Param
-			o.Path = "params." + param
-			o.Value = x.valueOf(a, o.Value)
 			o.WasAlias = true
+		}
+		key := param
+		switch {
+		case a.isRelative(): // finishAliases replaces it
+			key = name
+			o.Path = "params." + key
+		case a.Param != "":
+			o.Path = "params." + key
+			o.Value = x.valueOf(a, o.Value, new(document.Value))
 		}
 		if isAlias || len(o.Steps) > 2 && x.isAliasInSweep(name) { // a name with dots is one key
 			o.Steps = []document.Step{o.Steps[0], o.Steps[0]}
 			o.Steps[0].Name = "params"
-			o.Steps[1].Name = param
+			o.Steps[1].Name = key
 		}
 		if earlier := givenAs[param]; earlier != "" && earlier != name {
 			x.twoNames(o.Value, param, earlier, name)

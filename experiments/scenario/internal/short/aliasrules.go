@@ -121,31 +121,39 @@ func durationsIn(params, value *document.Value) func(string) (time.Duration, boo
 	}
 }
 
-// follow sets the parameters that depend on the one which an override is about to change, unless the user overrides them too.
+// follow sets the parameters that depend on the one which an override is about to change.
 func (x *expander) follow(o Override) {
-	params := x.root.Get("params")
 	for _, name := range slices.Sorted(maps.Keys(x.aliases)) {
-		a := x.aliases[name]
-		if params == nil || o.Path != "params."+a.Param || a.When != nil && !slices.Contains(a.When, wordOf(o.Value)) {
+		if o.Path == "params."+x.aliases[name].Param {
+			x.setFollowers(name, o.Value, x.hasAliasFor)
+		}
+	}
+}
+
+// setFollowers sets the parameters that follow an alias, whose own parameter gets the value v. It leaves those alone that the user
+// overrides, or that isKept names.
+func (x *expander) setFollowers(name string, v *document.Value, isKept func(param string) bool) {
+	params := x.root.Get("params")
+	a := x.aliases[name]
+	if params == nil || a.When != nil && !slices.Contains(a.When, wordOf(v)) {
+		return
+	}
+	for _, param := range slices.Sorted(maps.Keys(a.Follows)) {
+		value := a.Follows[param]
+		d, isDuration := sumOf(value, durationsIn(params, v))
+		if isDuration {
+			value = amount.Short(d)
+		}
+		old := params.Get(param)
+		isSame := old != nil && (old.Raw == value || isDuration && durationOf(old) == d)
+		if !isDuration && !isBoolean(value) || isSame || x.overridesParam(param) || isKept(param) {
 			continue
 		}
-		for _, param := range slices.Sorted(maps.Keys(a.Follows)) {
-			value := a.Follows[param]
-			d, isDuration := sumOf(value, durationsIn(params, o.Value))
-			if isDuration {
-				value = amount.Short(d)
-			}
-			old := params.Get(param)
-			isSame := old != nil && (old.Raw == value || isDuration && durationOf(old) == d)
-			if !isDuration && !isBoolean(value) || isSame || x.overridesParam(param) || x.hasAliasFor(param) {
-				continue
-			}
-			x.Used = true
-			x.open("params") // the override alone would not give this file
-			remove(params, param)
-			add(params, param, generated(value, o.Value))
-			x.Derived = append(x.Derived, "params."+param+" follows "+name+", and is "+value)
-		}
+		x.Used = true
+		x.open("params") // the override alone would not give this file
+		remove(params, param)
+		add(params, param, generated(value, v))
+		x.Derived = append(x.Derived, "params."+param+" follows "+name+", and is "+value)
 	}
 }
 

@@ -85,6 +85,7 @@ func (x *expander) timersAt(point *expander) leaderTimers {
 		return leaderTimers{}
 	}
 	trial := &expander{Context: x.Context, root: generated("{}", point.root), written: x.written, applied: point.applied, pace: x.networkPace()}
+	trial.Factors = x.Factors // a timer may follow the levels of another
 	for _, key := range []string{"protocol", "params", "timers"} {
 		if v := point.root.Get(key); v != nil {
 			add(trial.root, key, v.Clone())

@@ -55,14 +55,16 @@ func (x *expander) failures() {
 
 // readRates reads "down for / every", or a mapping with mttr and mtbf.
 func (x *expander) readRates(v *document.Value, path string) (mttr, mtbf time.Duration, ok bool) {
-	if down, up, isPair := strings.Cut(v.Raw, "/"); isPair {
-		mttr, _ = amount.Duration(strings.TrimSpace(down))
-		mtbf, _ = amount.Duration(strings.TrimSpace(up))
-	} else if len(v.Keys) == 2 {
-		mttr = durationOf(v.Get("mttr"))
-		mtbf = durationOf(v.Get("mtbf"))
+	down, up, isPair := strings.Cut(v.Raw, "/")
+	if !isPair && len(v.Keys) == 2 && v.Get("mttr") != nil && v.Get("mtbf") != nil {
+		down = v.Get("mttr").Raw
+		up = v.Get("mtbf").Raw
 	}
+	mttr, errDown := amount.Duration(strings.TrimSpace(down))
+	mtbf, errUp := amount.Duration(strings.TrimSpace(up))
 	switch {
+	case amount.IsTooLong(errDown) || amount.IsTooLong(errUp): // stress computes the downtime from two time.Durations
+		x.bad(v, path, "times of less than 292 years")
 	case mttr <= 0 || mtbf <= 0:
 		x.bad(v, path, wantRates)
 	case mttr >= mtbf:

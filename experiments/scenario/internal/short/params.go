@@ -39,12 +39,14 @@ func (x *expander) params() {
 	v := params.Get(electionTimeout)
 	remove(params, electionTimeout)
 	timeout := durationOf(v)
-	const longest = 365 * 24 * time.Hour // keeps twice the timeout from overflowing
-	if timeout < time.Microsecond || timeout > longest {
+	if !isUsualTimer(timeout) {
 		x.bad(v, "$.params."+electionTimeout, "one duration from 1us to a year, such as 300ms; for another range than up to twice that, use election-min and election-max")
 		return
 	}
 	x.settleBounds(params, v)
+	if override := durationOf(params.Get("election-min")); isUsualTimer(override) && x.has(followingTimers) {
+		timeout = override
+	}
 
 	var chosen []string
 	choose := func(name string, d time.Duration) {
@@ -56,7 +58,7 @@ func (x *expander) params() {
 	// The proportions are those of the defaults, so 150ms changes nothing.
 	choose("election-min", timeout)
 	choose("election-max", 2*timeout)
-	choose("heartbeat", truncated(timeout/3))
+	choose("heartbeat", heartbeatFor(timeout))
 	choose("tick", tickFor(timeout, durationOf(params.Get("heartbeat"))))
 	if chosen != nil {
 		x.Derived = append(x.Derived, fmt.Sprintf("for an election timeout of %s, %s", amount.Short(timeout), strings.Join(chosen, ", ")))
@@ -141,6 +143,9 @@ func (x *expander) overridesParam(name string) bool {
 	}
 	return false
 }
+
+// heartbeatFor returns the heartbeat that suits an election timeout.
+func heartbeatFor(timeout time.Duration) time.Duration { return truncated(timeout / 3) }
 
 // tickFor returns a tick of at most a thirtieth of the election timeout. It divides the heartbeat, which the protocol would
 // otherwise shorten to a whole number of ticks.

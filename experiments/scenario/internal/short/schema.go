@@ -72,10 +72,10 @@ func allowSites(root *jsonschema.Schema) {
 func AllowLoad(root *jsonschema.Schema) {
 	clients := root.Definitions["Clients"]
 	rate := document.Frequency(0).JSONSchema()
-	rate.Description = "operations of all clients together, such as 100/s; the other keys then default to those of clients: 3"
+	rate.Description = "operations of all clients together, such as 100/s"
 	clients.Properties.Set("rate", rate)
 	reads := document.Probability(0).JSONSchema()
-	reads.Description = "share of operations that are reads, such as 90%; the other keys then default to those of clients: 3"
+	reads.Description = "share of operations that are reads, such as 90%"
 	clients.Properties.Set("reads", reads)
 }
 
