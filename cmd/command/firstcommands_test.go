@@ -56,7 +56,7 @@ func TestFirstCommands(t *testing.T) {
 		{"run 2pc", exitUsage, "did you mean two-phase-commit"},
 		{"run raft --set los=1%", exitUsage, "unknown key los"},
 		{"run quorum --set timeout=1s", exitUsage, "unknown key timeout"}, // of the servers, or of the clients
-		{"sweep raft --loss 0,5%", exitUsage, "network.loss"},             // half a percent, or two levels
+		{"sweep raft --loss 0,5%", exitUsage, "--loss 0,5%: got"},         // half a percent, or two levels
 		{"run raft --set params.reads=lease --set params.check-quorum=false", exitUsage, "params.reads.* without params.check-quorum"},
 		{"stress raft --nodes 5 --set params.replicas=3", exitUsage, "only quorum has fewer replicas"},
 		{"stress raft --failures server=99.9%,site=99.99%", exitUsage, "how often.*server=1h/1000h"},

@@ -8,7 +8,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -81,7 +80,7 @@ func (c *command) execute(args []string) int {
 		err = lostOutput()
 	}
 	if err != nil {
-		text := strings.NewReplacer(c.TypedAs...).Replace(err.Error())
+		text := c.ErrorText(err)
 		offer := c.offer(err)
 		if offer == "" && isUnknownFlag(err) && cmd.HasParent() {
 			offer = examplesOf(cmd)

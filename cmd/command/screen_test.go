@@ -151,11 +151,11 @@ func TestExplanationCallsClientsByTheirNames(t *testing.T) {
 
 func TestErrorsNameKeysAndNoGoFields(t *testing.T) {
 	for command, want := range map[string]string{
-		"run raft --set params.heartbeat=1s": "$.params.heartbeat: got 1s, want more than 0 and less than params.election-min",
-		"run quorum --set params.read=9":     "$.params.read: got 9, want 1 to params.replicas",
-		"run primary-backup --nodes 1":       "$.nodes: got 1, want at least 2",
-		"run raft --network sync(delta=0)":   "sync(delta=10ms)",
-		"run rafft":                          "lightcone: scenario is",
+		"run raft --set params.heartbeat=1s --set params.election-min=1s": "$.params.heartbeat: got 1s, want more than 0 and less than params.election-min",
+		"run quorum --set params.read=9":                                  "$.params.read: got 9, want 1 to params.replicas",
+		"run primary-backup --nodes 1":                                    "--nodes 1: got 1, want at least 2",
+		"run raft --network sync(delta=0)":                                "sync(delta=10ms)",
+		"run rafft":                                                       "lightcone: scenario is",
 	} {
 		code, _, errs := lightcone(t, strings.Fields(command)...)
 		require.Equal(t, exitUsage, code)

@@ -16,9 +16,9 @@ type Env struct {
 	Out, Err   io.Writer
 	Code       int // the exit code
 
-	Args     []string // the command line, without the program
-	Protocol string   // the value of --protocol
-	TypedAs  []string // pairs of the place of an override in an error, and of the flag that the user typed for it
+	Args     []string          // the command line, without the program
+	Protocol string            // the value of --protocol
+	typedAs  map[string]string // for a --set or --vary with its value, the flag that the user typed in its place
 
 	EarlierRepros string // the folder of the last save, if that has kept the repros of earlier failures
 

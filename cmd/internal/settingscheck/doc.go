@@ -11,5 +11,7 @@
 // A third check sets each key of the schema alone, and requires another run, an error or a note. It finds a new key or
 // parameter by itself. Its exemptions, with their reasons, are in everykey_tables_test.go.
 //
+// A fourth check sets each key of every store's starter to the value that it already has, and requires the same run.
+//
 // The tests have a package of their own because they turn off drawing, which would take most of their time.
 package settingscheck

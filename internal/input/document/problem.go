@@ -62,15 +62,21 @@ func (p Problem) String() string {
 	if p.Path != "" {
 		b.WriteString(p.Path + ": ")
 	}
-	b.WriteString("got " + p.Got + ", want " + p.Want)
-	if p.Point != "" {
-		b.WriteString(" (at " + p.Point + ")")
-	}
+	b.WriteString(p.Mismatch())
 	if p.Line > 0 {
 		line, caret := excerpt(p.Text, p.Column)
 		b.WriteString("\n    " + line + "\n    " + caret)
 	}
 	return b.String()
+}
+
+// Mismatch returns `got ..., want ...`, with the grid point if there is one.
+func (p Problem) Mismatch() string {
+	text := "got " + p.Got + ", want " + p.Want
+	if p.Point != "" {
+		text += " (at " + p.Point + ")"
+	}
+	return text
 }
 
 func (p Problem) place() string {

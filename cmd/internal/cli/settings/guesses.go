@@ -97,7 +97,9 @@ func (c *command) spellLists(cmd *cobra.Command) error {
 			err := fmt.Errorf("lightcone: --%s is %q, want one value; the command sweep takes several", name, value)
 			return &cli.OtherCommandError{Err: err, Line: slices.Concat([]string{"sweep"}, c.Args[1:])}
 		}
-		if err := errors.Join(values.Replace(nil), cmd.Flags().Set("vary", keyOfFlag(name)+"="+value)); err != nil {
+		factor := keyOfFlag(name) + "=" + value
+		c.RecordFlag("--vary "+factor, "--"+name+" "+value)
+		if err := errors.Join(values.Replace(nil), cmd.Flags().Set("vary", factor)); err != nil {
 			return err
 		}
 	}
@@ -117,7 +119,7 @@ func listOf(cmd *cobra.Command, name string) pflag.SliceValue {
 // keyOfFlag returns the key that one of the [Flags] sets, or "" if it adds to a list or there is no such flag.
 func keyOfFlag(name string) string {
 	for _, f := range Flags {
-		if f.Name == name && !f.repeatable {
+		if f.Name == name && !f.addsFault {
 			override, _ := f.Override("{}")
 			return precedence.Path(override)
 		}
@@ -172,11 +174,12 @@ func KeysAsFlags(env *cli.Env, cmd *cobra.Command, args []string) (spelled []str
 			i++
 			value = args[i]
 		}
+		inFull := []string{"--set", paths[0] + "=" + value}
 		if isList(value) && listOf(cmd, "vary") != nil {
-			spelled = append(spelled, "--vary", paths[0]+"="+value)
-		} else {
-			spelled = append(spelled, "--set", paths[0]+"="+value)
+			inFull[0] = "--vary"
 		}
+		spelled = append(spelled, inFull...)
+		c.RecordFlag(strings.Join(inFull, " "), "--"+name+" "+value)
 	}
 	return spelled
 }

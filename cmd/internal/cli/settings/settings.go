@@ -21,7 +21,7 @@ import (
 // A Flag is a flag that stands for --set with a common key.
 type Flag struct {
 	Name, usage string
-	repeatable  bool
+	addsFault   bool // only such a flag can be repeated
 	// Override returns the key=value for a value of the flag. The error is the "want" part of a message.
 	Override func(value string) (string, error)
 }
@@ -39,8 +39,10 @@ var Flags = []Flag{
 	{Name: "latency", usage: "one-way `delay` of messages, such as 5ms or 10ms..50ms", Override: setsKey("network.latency")},
 	{Name: "loss", usage: "`share` of messages that are lost, such as 1%", Override: setsKey("network.loss")},
 	{Name: "drift", usage: "`drift` of the clocks in ppm, % or ms/s: a range such as -50ppm..50ppm, or one for each node, such as 50ppm,-50ppm", Override: setsDrift},
-	{Name: "crash", usage: "crash `NODES[@AT[+FOR]]`, such as leader, a site, 2@10s or 0,1@10s+5s; by default while the protocol is at work, and for good", repeatable: true, Override: addsFault("crash")},
-	{Name: "partition", usage: "cut off `NODES[@AT[+FOR]]`, as for --crash; 0,1/2,3,4 or east/west names the sides", repeatable: true, Override: addsFault("partition")},
+	{Name: "crash", usage: "crash `NODES[@AT[+FOR]]`, such as leader, a site, 2@10s or 0,1@10s+5s; by default while the protocol is at work, and for good", addsFault: true, Override: addsFault("crash")},
+	{Name: "partition", usage: "cut off `NODES[@AT[+FOR]]`, as for --crash; 0,1/2,3,4 or east/west names the sides", addsFault: true, Override: addsFault("partition")},
+	{Name: "isolate", usage: "cut each of `NODES[@AT[+FOR]]` off from all others, as for --crash; a site stays together with its clients", addsFault: true, Override: addsFault("isolate")},
+	{Name: "pause", usage: "pause `NODES[@AT[+FOR]]`, as for --crash; they keep their state, and handle their messages afterward", addsFault: true, Override: addsFault("pause")},
 }
 
 func setsKey(key string) func(string) (string, error) {
@@ -54,8 +56,16 @@ func setsDrift(value string) (string, error) {
 	return "clocks.drift=" + value, nil
 }
 
+// target matches a node, a role or a place, such as São Paulo. It admits no character that has a meaning in YAML's flow style.
+const target = `[\w\pL\pM.-]+(?:[ '][\w\pL\pM.-]+)*`
+
 // faultFlag matches NODES[@AT[+FOR]], where NODES may have several sides.
-var faultFlag = regexp.MustCompile(`^([\w.-]+(?:,[\w.-]+)*)(?:/([\w.-]+(?:[,/][\w.-]+)*))?(?:@([\w.µ ]+)(?:\+([\w.µ ]+))?)?$`)
+var faultFlag = regexp.MustCompile(strings.ReplaceAll(`^(NODE(?:,NODE)*)(?:/(NODE(?:[,/]NODE)*))?(?:@([\w.µ ]+)(?:\+([\w.µ ]+))?)?$`, "NODE", target))
+
+// HasFault reports whether a command line has a flag that adds a fault.
+func HasFault(cmd *cobra.Command) bool {
+	return slices.ContainsFunc(Flags, func(f Flag) bool { return f.addsFault && cmd.Flags().Changed(f.Name) })
+}
 
 func addsFault(kind string) func(string) (string, error) {
 	return func(value string) (string, error) {
@@ -107,7 +117,7 @@ func (c *command) gatherSettings(cmd *cobra.Command, hasSettingFlags bool) error
 		settings = append(settings, takeSiteFactors(cmd)...)
 	}
 	for _, s := range settings {
-		c.TypedAs = append(c.TypedAs, "--set "+s.override+": ", s.typed+": ")
+		c.RecordFlag("--set "+s.override, s.typed)
 	}
 	set := cmd.Flags().Lookup("set")
 	list := set.Value.(pflag.SliceValue)
@@ -139,7 +149,7 @@ func flagSettings(cmd *cobra.Command) (settings []setting, err error) {
 			settings = append(settings, layouts)
 			continue
 		}
-		if len(values) > 1 && !f.repeatable {
+		if len(values) > 1 && !f.addsFault {
 			return nil, fmt.Errorf("lightcone: got --%s %d times, want it once; a sweep can compare values with --vary", f.Name, len(values))
 		}
 		for _, value := range values {

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"lightcone/cmd/internal/cli"
+	"lightcone/cmd/internal/cli/settings"
 	"lightcone/cmd/internal/commands/stress/deployment"
 	"lightcone/cmd/internal/commands/stress/services"
 	"lightcone/experiments/result"
@@ -33,7 +34,7 @@ type stressFlags struct {
 	workers          int
 	json, verbose    bool
 
-	hasFaults   bool     // --crash or --partition was given
+	hasFaults   bool     // a flag such as --crash was given
 	hasSeeds    bool     // the default number depends on the kind of scenario
 	forServices []string // the flags that were given, and that a store does not take
 }
@@ -51,7 +52,7 @@ Other cases lose several servers at once. Repeat --sites, or add --vary, to comp
 it also computes the downtime per year. Outages depend on the protocol's timeouts; "lightcone list raft" has its parameters.
 
 Further cases try the faults behind real outages, such as a hung disk, a one-way link or two failures that overlap. A case is
-printed if it does harm, has stale reads, is undecided or is not modeled. --crash, --partition and the timed faults of the file
+printed if it does harm, has stale reads, is undecided or is not modeled. Flags such as --crash and the timed faults of the file
 together make one more case, named given, which goals on outages and damage cover. Apart from a violation, the other cases count
 only in a goal survives=CASE.
 
@@ -145,7 +146,7 @@ func (f *stressFlags) parse(cmd *cobra.Command) error {
 			f.forServices = append(f.forServices, "--"+name)
 		}
 	}
-	f.hasFaults = cmd.Flags().Changed("crash") || cmd.Flags().Changed("partition")
+	f.hasFaults = settings.HasFault(cmd)
 	f.hasSeeds = cmd.Flags().Changed("seeds")
 	if !f.hasSeeds {
 		f.seeds = strconv.Itoa(services.DefaultSeeds)
@@ -188,7 +189,7 @@ func (c *command) stressScenario(arg string, f stressFlags) error {
 		return c.stressStore(arg, s, f)
 	}
 	if f.hasFaults {
-		return errors.New("lightcone: got --crash or --partition with a system of services, want them only with a store; run takes both")
+		return errors.New("lightcone: got --crash, --partition, --isolate or --pause with a system of services, want them only with a store; run takes them with both")
 	}
 	if len(f.vary)+len(f.goals) > 0 {
 		return errors.New("lightcone: got --vary or --goal with a system of services, want them only with a store; sweep takes both")

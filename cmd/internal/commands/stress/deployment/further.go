@@ -61,7 +61,7 @@ func (p *point) listFurtherCases(catalog []byte) (cases []furtherCase, err error
 
 // usersCase returns the scenario's timed faults. They keep the intervals between them, and begin when the service is at work.
 func (p *point) usersCase() furtherCase {
-	c := furtherCase{name: givenCase, about: "The timed faults of the scenario, and those of --crash and --partition."}
+	c := furtherCase{name: givenCase, about: "The timed faults of the scenario, and those of flags such as --crash."}
 	first := time.Duration(sim.Never)
 	for i, f := range p.given.Faults {
 		if written := p.given.Document().Get("faults").Items[i]; isTimed(written) {

@@ -115,7 +115,7 @@ func (t *Test) criterionOf(g goal.Goal) (criterion, error) {
 		case g.Relation == "=" && g.Value == givenCase && !slices.Contains(names, givenCase):
 			return nil, wrong("faults too, as in --crash a --crash n5")
 		case g.Relation != "=" || !slices.Contains(names, g.Value):
-			return nil, wrong("survives=server, survives=zone or survives=site; survives=given for the faults of --crash and --partition; " +
+			return nil, wrong("survives=server, survives=zone or survives=site; survives=given for the faults of flags such as --crash; " +
 				"or a further case: " + strings.Join(names[len(goalScopes):], ", "))
 		case !slices.Contains(goalScopes, g.Value):
 			for _, p := range t.points {
