@@ -134,7 +134,7 @@ func TestSetupNamesTheTimeoutAndTheRetries(t *testing.T) {
 		"clients.deadline=null":                        "250ms timeout; retries without a deadline",
 		"clients.tokens=false":                         "250ms timeout; retries of reads until a 1s deadline",
 		"clients.timeout=40ms":                         "40ms timeout; retries until a 1s deadline",
-		"clients.deadline=100ms":                       "100ms timeout; retries until a 100ms deadline",
+		"clients.deadline=100ms":                       "100ms timeout; no retries after a timeout",
 		"clients.retry.budget={tokens: 5, ratio: 0.1}": "250ms timeout; retries until a 1s deadline, a retry budget",
 	} {
 		s := planOfStarter(t, "kv", 1, set).Scenario

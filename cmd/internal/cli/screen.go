@@ -76,7 +76,7 @@ func (c *Env) PrintSetup(lines, choices []string, verbose bool) {
 		lines = lines[1:]
 	}
 	shown := facts
-	const longest = 2*pipeWidth - 10 // two lines, which break between words
+	const longest = 3*pipeWidth - 20 // three lines, which break between words
 	for n := len(facts) - 1; !verbose && n > 0 && Width(strings.Join(shown, "; ")) > longest; n-- {
 		shown = prose.Truncated(facts, n)
 	}
