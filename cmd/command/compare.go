@@ -227,6 +227,9 @@ func differenceRow(paint cli.Painter, d *tables.Compared, unit document.Unit, ve
 	if strings.HasPrefix(d.Method, tables.UnpooledMethod) {
 		name += " (" + tables.UnpooledMethod + ": a sweep has no histograms)"
 	}
+	if d.Measure.IsMaximum() {
+		name += ": " + tables.MeanOfMaxima
+	}
 	var count, ratio string
 	if verbose {
 		count = cli.Number(float64(d.N))

@@ -77,6 +77,9 @@ func (s statistic) cell(sum *sweep.Summary, point int) (text string, hasInterval
 		text = withInterval(text, interval)
 		hasInterval = true
 	}
+	if spread := s.spreadAt(sum, point); spread != "" {
+		text += ", " + spread
+	}
 	if e.Missing > 0 && !e.Partial {
 		text += fmt.Sprintf(" in %d of %d runs", e.N, e.N+e.Missing)
 	}

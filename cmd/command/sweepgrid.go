@@ -178,6 +178,9 @@ func (g gridLayout) valueLines(st statistic, details bool) []string {
 				cell += " (" + interval + ")"
 				hasInterval = true
 			}
+			if spread := st.spreadAt(g.sum, point); spread != "" {
+				cell += ", " + spread
+			}
 			cells = append(cells, cell)
 		}
 		t.Row(cells...)

@@ -44,10 +44,12 @@ func (c *command) swept(out string, s *sweep.Summary, verbose bool) {
 		c.allTables(paint, s)
 	case s.Comparison != nil:
 		c.overview(s.Comparison.Table)
+		c.legend(brief.Legend)
 	default:
 		if isDetailed := c.briefTable(s); isDetailed {
 			all = slices.DeleteFunc(slices.Clone(all), func(n caveats.Note) bool { return n.Topic == caveats.NoInterval })
 		}
+		c.legend(brief.Legend)
 		c.disagreements(paint, s)
 	}
 
@@ -57,6 +59,13 @@ func (c *command) swept(out string, s *sweep.Summary, verbose bool) {
 	fmt.Fprintln(c.Out)
 	c.PrintWarnings(notes)
 	c.sweptFooter(paint, out, s, notes, verbose)
+}
+
+// legend prints lines below a table.
+func (c *command) legend(lines []string) {
+	for _, line := range lines {
+		c.Say("  %s", line)
+	}
 }
 
 // briefOf returns the short answer of a sweep. Versions before 0.10.0 did not tell the caveats from the other findings, so their

@@ -50,8 +50,11 @@ func (s statistic) title() string {
 	if said := s.unit.Name == s.metric.Unit && s.metric.Speaks(); s.unit.Name != "" && !said {
 		title += ", " + s.unit.Name
 	}
-	if s.name != mean {
+	switch {
+	case s.name != mean:
 		title += ": " + s.name
+	case s.metric.IsMaximum():
+		title += ": " + tables.MeanOfMaxima
 	}
 	return title
 }
@@ -104,6 +107,16 @@ func (s statistic) at(sum *sweep.Summary, point int) (tables.SummaryEstimate, bo
 		}
 	}
 	return tables.SummaryEstimate{}, false
+}
+
+// spreadAt returns the range of a point's runs if they fall into distinct groups, or else "".
+func (s statistic) spreadAt(sum *sweep.Summary, point int) string {
+	for _, m := range sum.Points[point].Measures {
+		if m.Name == s.metric.Name && s.name == mean && m.Spread != nil {
+			return sweep.SpreadText(*m.Spread, s.unit)
+		}
+	}
+	return ""
 }
 
 // statistic prints one statistic with a row for each point.

@@ -37,6 +37,9 @@ func (p *Plan) faultsToFollow() followup.Faults {
 	}}
 }
 
+// Waits returns how long the client of each operation in the history waited, for lightcone's own packages.
+func (o *Outcome) Waits() []kv.Wait { return o.waits }
+
 // follow continues the world until the clients' pending operations have ended, and updates the metrics that depend on
 // their outcomes. It must come after everything else that reads the world.
 func (r *running) follow(w *sim.World, o *Outcome) {

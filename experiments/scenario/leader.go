@@ -61,6 +61,12 @@ func serversAt(l layout.Layout, item string) []int {
 	return l.ServersIn(item)
 }
 
+// ElectsInAnySite reports whether the seed decides the leader's site although the key leader could, for lightcone's own packages.
+func (s *Scenario) ElectsInAnySite() bool {
+	canPlace := slices.Contains(s.Declaration().Operations, placement.Operation)
+	return canPlace && len(s.Leader) == 0 && len(s.Layout().Sites()) > 1
+}
+
 // placesLeader reports whether the scenario says where the leader should be.
 func (s *Scenario) placesLeader() bool { return len(s.Leader) > 0 || len(s.Witnesses) > 0 }
 

@@ -16,6 +16,7 @@ type Brief struct {
 	Choices []string `json:"choices,omitempty"` // see [scenario.Scenario.Choices]
 	Answer  string   `json:"answer,omitempty"`  // the main conclusion; "" if no one sentence has it
 	Caveats []string `json:"caveats,omitempty"` // the findings that change how the table must be read
+	Legend []string `json:"legend,omitempty"` // the lines below the table
 }
 
 // brief selects from the findings. comparison is nil unless the sweep is one.
@@ -26,6 +27,7 @@ func (w *Swept) brief(comparison *Comparison) *Brief {
 			b.Choices[i] += w.Sweep.columnsWith(choice)
 		}
 	}
+	b.Legend = w.leaderAdvice(w.tabulated())
 	showsOutages := false
 	strongest := -1
 	for _, metric := range w.tabulated() {
@@ -105,6 +107,11 @@ func (t *telling) conclusion(effects []effect.Effect) string {
 	used := slices.DeleteFunc(slices.Clone(effects), func(e effect.Effect) bool { return e.Unused() })
 	if len(sentences) > 1 && len(used) > 0 && separately(used[0], true) != nil {
 		return ""
+	}
+	if len(used) > 0 { // the sentence on the first protocol alone would pass for the answer
+		if curves := t.byProtocol(used[0]); curves != nil {
+			return strings.Join(runreport.Sentences(t.ofProtocols(t.name, used[0], curves)), " ")
+		}
 	}
 	return runreport.Sentences(sentences)[0]
 }

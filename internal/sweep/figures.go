@@ -56,6 +56,9 @@ func (w *Swept) figures() (drawn []illustration, missing []string) {
 	if f, ok := w.timelineFigure(); ok && len(own) == 0 {
 		add(f.Name, func() (*figure.Figure, error) { return f.Figure, nil })
 	}
+	if f, ok := w.waitsFigure(); ok && len(own) == 0 {
+		add(f.Name, func() (*figure.Figure, error) { return f.Figure, nil })
+	}
 	for _, p := range plots {
 		add(p.FileName(), func() (*figure.Figure, error) { return Plot(p, w.Table, w.Expectations, w.plotNotes()) })
 	}

@@ -9,6 +9,7 @@ import (
 
 	"lightcone/internal/analysis/meter"
 	"lightcone/internal/input/document"
+	"lightcone/internal/input/grid"
 	"lightcone/internal/sweep/effect"
 	"lightcone/internal/sweep/runs"
 	"lightcone/internal/text/prose"
@@ -31,7 +32,7 @@ func (w *Swept) findingsOn(metrics []int) []string {
 			list = append(list, text)
 		}
 	}
-	return slices.Concat(list, w.noOutage(true), w.untried(), w.missedPrecision(), w.unrecovered())
+	return slices.Concat(list, w.leaderAdvice(metrics), w.noOutage(true), w.untried(), w.missedPrecision(), w.unrecovered())
 }
 
 // telling builds the paragraph that describes how one metric varies.
@@ -57,6 +58,7 @@ func (w *Swept) finding(metric int) string {
 	if collapses := effect.Collapses(w.Table, metric, effects); len(collapses) > 0 {
 		sentences = append(sentences, t.pronoun()+" "+t.collapse(collapses))
 	}
+	sentences = append(sentences, t.groups()...)
 	for i, text := range sentences {
 		sentences[i] = strings.ToUpper(text[:1]) + text[1:] + "."
 	}
@@ -83,8 +85,12 @@ func (w *Swept) telling(metric int) *telling {
 		t.name = document.Subject(name) + where
 		t.plural = document.Plural(name)
 	}
-	if m.Name == meter.MaximumName { // beside a pooled percentile, which can be higher
+	switch {
+	case m.Name == meter.MaximumName:
 		t.name = "the mean of the runs' maximum latencies"
+	case m.IsMaximum():
+		t.name = "the mean of each run's " + name + where
+		t.plural = false
 	}
 	for p := range w.Table.Points {
 		t.means = append(t.means, w.Table.Estimate(p, metric, runs.Mean, runs.Confidence))
@@ -177,7 +183,11 @@ func (t *telling) ofFactors(effects []effect.Effect) []string {
 		if len(effects) == 1 && e.Average != nil {
 			series = nil // the series are all the same
 		}
+		byProtocol := t.byProtocol(e)
 		switch {
+		case byProtocol != nil && len(series) < len(e.Series) && e.Crossing == nil:
+			sentences = append(sentences, t.ofProtocols(subject, e, byProtocol)...)
+			said = ""
 		case series != nil:
 			sentences = append(sentences, t.ofSeries(subject, e, series)...)
 			said = ""
@@ -192,12 +202,53 @@ func (t *telling) ofFactors(effects []effect.Effect) []string {
 	return sentences
 }
 
+// protocolFactor returns the factor that varies the protocol, or -1.
+func (w *Swept) protocolFactor() int {
+	return slices.IndexFunc(w.Sweep.Scenario.Vary, func(f grid.Variable) bool {
+		return slices.ContainsFunc(f.Paths(), func(o document.Override) bool { return o.Path == "protocol" })
+	})
+}
+
+// byProtocol returns an effect for each protocol if it differs between them, and otherwise nil. An average over protocols
+// describes nothing that anyone could deploy.
+func (t *telling) byProtocol(e effect.Effect) []*effect.Curve {
+	protocol := t.w.protocolFactor()
+	if protocol < 0 || protocol == e.Factor {
+		return nil
+	}
+	return e.Within(protocol)
+}
+
+// ofProtocols returns a sentence for each curve of byProtocol.
+func (t *telling) ofProtocols(subject string, e effect.Effect, curves []*effect.Curve) []string {
+	var sentences []string
+	protocol := t.w.protocolFactor()
+	factor := t.w.Table.Factors[protocol]
+	for _, c := range curves {
+		points := c.Points[0]
+		setting := t.settings(points[0], e.Factor)
+		if len(points) > 1 {
+			level := factor.Levels[t.w.Table.Points[points[0]][protocol]]
+			setting = factor.Name + "=" + level.Label + ", " + averagingVerb(c) + " over the other settings"
+		}
+		s := t.ofCurve(e.Factor, c)
+		s.brief = true
+		sentences = append(sentences, "with "+setting+", "+subject+" "+s.predicate())
+		subject = t.pronoun()
+	}
+	return sentences
+}
+
+func averagingVerb(c *effect.Curve) string {
+	if c.Arithmetic() {
+		return "averaged"
+	}
+	return "pooled"
+}
+
 // averaging says which series the average of an effect covers, and how it combines them.
 func (t *telling) averaging(e effect.Effect) string {
-	verb := "averaged"
-	if !e.Average.Arithmetic() {
-		verb = "pooled"
-	}
+	verb := averagingVerb(e.Average)
 	switch first := e.Average.Points[0]; len(first) {
 	case len(e.Series):
 		return verb + " over the other settings"

@@ -5,9 +5,12 @@ import (
 	"math"
 	"slices"
 
+	"lightcone/internal/analysis/metrics"
+	"lightcone/internal/draw/report"
 	"lightcone/internal/input/document"
 	"lightcone/internal/sweep/effect"
 	"lightcone/internal/sweep/runs"
+	"lightcone/internal/text/readable"
 	"lightcone/sim/measure"
 )
 
@@ -87,7 +90,7 @@ func (t *telling) size(d runs.Difference) string {
 		return ""
 	}
 	if !t.byFactor(d) {
-		return t.Difference(d)
+		return t.Difference(d) + t.ofDowntimes(d)
 	}
 	ratio := d.Ratio
 	if ratio.Value < 1 {
@@ -101,6 +104,31 @@ func (t *telling) size(d runs.Difference) string {
 		return "a factor of " + plain.Value(ratio)
 	}
 	return "a factor of " + plain.Value(ratio) + " (95 % confidence interval " + plain.Interval(ratio) + ")"
+}
+
+// ofDowntimes returns a clause that compares what two availabilities lack, if both are near 100 %. Their difference then looks
+// small even if one is down a thousand times as long. Otherwise ofDowntimes returns "".
+func (t *telling) ofDowntimes(d runs.Difference) string {
+	const farFromAll = 0.1
+	first := 1 - d.First.Value
+	second := 1 - d.Second.Value
+	isAvailability := metrics.NatureOf(t.w.Table.Measures[t.metric].Name).Form == metrics.GoodShare
+	if !isAvailability || min(first, second) <= 0 || max(first, second) > farFromAll {
+		return ""
+	}
+	lack := "the share of failures"
+	if t.w.Table.Kind(t.metric) == measure.KindTimeShare {
+		lack = "the downtime"
+	}
+	verb := "divides"
+	if second > first {
+		verb = "multiplies"
+	}
+	factor := readable.Round(max(first, second)/min(first, second), 2)
+	if factor == 1 {
+		return ""
+	}
+	return fmt.Sprintf(", which %s %s by about %s", verb, lack, report.Number(factor))
 }
 
 // unproven says what is known of two means that cannot be said to differ.

@@ -163,6 +163,8 @@ func MeanHeading(metric string, methods ...string) string {
 		return "pooled"
 	case runs.Measure{Name: metric}.IsPercentile():
 		return "mean of runs (not pooled)"
+	case runs.Measure{Name: metric}.IsMaximum():
+		return runs.MeanOfMaxima
 	}
 	return "mean"
 }

@@ -73,6 +73,9 @@ func (w *Swept) question() metrics.Question {
 	switch {
 	case w.Sweep.isComparison():
 		q.Facts |= metrics.Compared
+		if q.Facts&metrics.HasFaults != 0 {
+			q.Facts |= metrics.ComparedUnderFault
+		}
 	case len(w.Table.Points) > 1:
 		q.Varied = []string{}
 		for _, f := range s.Vary {

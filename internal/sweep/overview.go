@@ -33,6 +33,9 @@ func (w *Swept) overview() *report.Grid {
 		}
 		unit := document.UnitIn(w.Table, m)
 		heading := runs.MetricLabel(w.Table.Measures[m].Name)
+		if w.Table.Measures[m].IsMaximum() {
+			heading += ": " + runs.MeanOfMaxima
+		}
 		switch {
 		case unit.Percent():
 			heading += " (%)"

@@ -67,8 +67,9 @@ type record struct {
 	Evidence evidence `json:"evidence,omitzero"`
 
 	// Only the runs of a comparison have these.
-	Consistency []string  `json:"consistency,omitempty"` // the history checks that passed
-	Timeline    *timeline `json:"timeline,omitempty"`    // only with the first seed
+	Consistency []string     `json:"consistency,omitempty"` // the history checks that passed
+	Timeline    *timeline    `json:"timeline,omitempty"`    // only with the first seed
+	Waits       *waitsRecord `json:"waits,omitempty"`       // likewise
 }
 
 // rowOf returns the run as a row of a table with one metric.

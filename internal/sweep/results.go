@@ -66,6 +66,9 @@ func (s *Sweep) Results(r batch.Records) (*Swept, error) {
 			if rec.Timeline != nil {
 				w.timelines = append(w.timelines, rec.Timeline)
 			}
+			if rec.Waits != nil {
+				w.waits = append(w.waits, rec.Waits)
+			}
 			if caveats.Has(notes, caveats.Silent) {
 				w.silent++
 				w.Table.Rows[len(w.Table.Rows)-1].Silent = true

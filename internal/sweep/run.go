@@ -369,6 +369,7 @@ func (s *Sweep) record(point int, o *scenario.Outcome) ([]byte, error) {
 		r.Consistency = o.Consistency()
 		if r.Seed == s.Seeds().First {
 			r.Timeline = timelineOf(o)
+			r.Waits = waitsOf(o)
 		}
 	}
 	for _, v := range o.Verdicts {

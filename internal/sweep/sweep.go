@@ -238,6 +238,7 @@ type Swept struct {
 	caveats     tallies        // the other notes
 	consistency tallies        // the checks of the clients' history that passed
 	timelines   []*timeline    // of a comparison, by point
+	waits       []*waitsRecord // likewise
 	notes       []caveats.Note // caveats on the metrics and, once they are drawn, the plots
 }
 

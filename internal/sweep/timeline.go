@@ -47,21 +47,7 @@ func timelineOf(o *scenario.Outcome) *timeline {
 	if outages := o.Served.Outages; len(outages) > maxSpans {
 		end = outages[maxSpans].From
 	}
-	t := &timeline{From: seconds(o.Served.From)}
-	for _, f := range o.Plan.RealFaults() {
-		if f.Time >= end {
-			break
-		}
-		mark := markOfFault(f)
-		if faultwords.Announces(f.Action) || slices.Contains(t.Marks, mark) {
-			continue
-		}
-		if len(t.Marks) >= maxSpans && f.Time > o.Served.From {
-			break // the later outages still count
-		}
-		t.Marks = append(t.Marks, mark)
-	}
-	t.To = seconds(end)
+	t := &timeline{From: seconds(o.Served.From), To: seconds(end), Marks: marksOf(o, o.Served.From, end)}
 	for i := range o.Served.Outages {
 		if outage := &o.Served.Outages[i]; outage.From < end {
 			t.Outages = append(t.Outages, [2]float64{seconds(outage.From), seconds(min(outage.To, end))})
@@ -74,6 +60,19 @@ func timelineOf(o *scenario.Outcome) *timeline {
 		}
 	}
 	return t
+}
+
+// marksOf returns the first faults and repairs of a run before its end. The limit on their number spares those up to from.
+func marksOf(o *scenario.Outcome, from, end sim.Time) (marks []faultMark) {
+	for _, f := range o.Plan.RealFaults() {
+		if f.Time >= end || len(marks) >= maxSpans && f.Time > from {
+			break
+		}
+		if mark := markOfFault(f); !faultwords.Announces(f.Action) && !slices.Contains(marks, mark) {
+			marks = append(marks, mark)
+		}
+	}
+	return marks
 }
 
 func markOfFault(f sim.At) faultMark {

@@ -106,10 +106,7 @@ func (w *Swept) servicePanel(window zoom.Span, names []string) chart.Panel {
 	var notes chart.Notes
 	marks := w.marksIn(window)
 	for _, mark := range marks[:min(len(marks), maxMarks)] {
-		line := chart.Rule{Form: "fault", At: unit.Scale * mark.At, Vertical: true}
-		if mark.Repair {
-			line.Form = "repair"
-		}
+		line := mark.rule(unit.Scale)
 		panel.Layers = append(panel.Layers, line)
 		notes.Marks = append(notes.Marks, chart.Note{At: line.At, Text: mark.Name})
 	}
@@ -122,6 +119,15 @@ func (w *Swept) servicePanel(window zoom.Span, names []string) chart.Panel {
 		panel.Layers = append(panel.Layers, notes)
 	}
 	return panel
+}
+
+// rule returns the line for a mark, on an axis with scale units to a second.
+func (m faultMark) rule(scale float64) chart.Rule {
+	line := chart.Rule{Form: "fault", At: scale * m.At, Vertical: true}
+	if m.Repair {
+		line.Form = "repair"
+	}
+	return line
 }
 
 // marksIn returns the faults and repairs of all cases within a window, in order of time. The name of a mark that only

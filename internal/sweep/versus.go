@@ -13,6 +13,7 @@ import (
 	"lightcone/internal/analysis/meter"
 	"lightcone/internal/analysis/metrics"
 	"lightcone/internal/draw/report"
+	"lightcone/internal/input/document"
 	"lightcone/internal/sweep/runs"
 	"lightcone/internal/text/prose"
 	"lightcone/protocols/declare"
@@ -69,7 +70,7 @@ func (w *Swept) comparison() *Comparison {
 	}
 	w.addConclusions(c, metrics)
 	w.leadWithOutages(c, metrics)
-	c.Conclusions = slices.Concat(c.Conclusions, w.promises(), w.noOutage(true), w.untried(), w.missedPrecision())
+	c.Conclusions = slices.Concat(c.Conclusions, w.leaderAdvice(metrics), w.promises(), w.noOutage(true), w.untried(), w.missedPrecision())
 	return c
 }
 
@@ -175,9 +176,16 @@ func (w *Swept) metricRows(metrics []int, withDamage bool) (rows [][]string) {
 
 // metricRow returns a metric's mean at each point, with its confidence interval.
 func (w *Swept) metricRow(metric int) []string {
-	t := w.telling(metric)
-	return w.tableRow(runs.MetricLabel(w.Table.Measures[metric].Name), t.cell)
+	name := w.Table.Measures[metric].Name
+	heading := runs.MetricLabel(name)
+	if name == meter.MaximumName {
+		heading = longestWait
+	}
+	return w.tableRow(heading, w.telling(metric).cell)
 }
+
+// longestWait names the maximum latency in a comparison, where it stands next to the longest outage.
+const longestWait = "longest wait of a client"
 
 // negligible returns 1 % of a value. For a share, that is 1 % of the distance to the nearer of 0 and 1.
 func (t *telling) negligible(value float64) float64 {
@@ -221,6 +229,9 @@ func (t *telling) cell(point int) string {
 	values := t.w.Table.Values(point, t.metric)
 	if !e.Known() && !e.Above && len(values) > 0 && slices.Min(values) < slices.Max(values) {
 		text += " (no CI)"
+	}
+	if s := t.w.Table.Spread(point, t.metric); s != nil {
+		text += ", " + SpreadText(*s, document.UnitIn(t.w.Table, t.metric))
 	}
 	if e.Missing > 0 {
 		text += fmt.Sprintf(" in %d of %d runs", e.N, e.N+e.Missing)

@@ -9,6 +9,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/analysis/meter"
 	"lightcone/internal/draw/runreport"
 	"lightcone/internal/input/amount"
 	"lightcone/internal/text/prose"
@@ -81,21 +82,49 @@ func (t *telling) outages() (text string, hasOutage bool) {
 	sparedNames := prose.And(prose.Strings(spared, t.w.caseName))
 	t.points = t.where(func(p int) bool { return t.means[p].Value > 0 })
 	if len(t.points) == 0 {
-		return "there is no outage with " + sparedNames, false
+		return "there is no outage with " + sparedNames + t.w.waitsDespite(spared), false
 	}
-	lengths := prose.Strings(t.points, func(p int) string {
-		length := t.Value(t.shown(p))
-		if t.means[p].Above {
-			length = "more than " + length
-		}
-		return length + " with " + t.w.caseName(p)
-	})
-	text = "the longest outage averages " + prose.And(lengths)
+	text = "the longest outage averages " + t.lengths(t.points)
 	if lowest, _ := t.ends(); lowest == nil && len(t.points) > 1 {
 		text += " (no clear difference)"
 	}
 	if len(spared) > 0 {
-		text += ", and there is none with " + sparedNames
+		text += ", and there is none with " + sparedNames + t.w.waitsDespite(spared)
 	}
 	return text, true
+}
+
+// waitsDespite returns a clause on those of some cases without an outage whose clients wait for a timeout even so, or "".
+func (w *Swept) waitsDespite(spared []int) string {
+	found := w.measured([]string{meter.MaximumName})
+	if len(found) == 0 {
+		return ""
+	}
+	t := w.telling(found[0])
+	waiting := t.where(func(p int) bool {
+		at, err := w.Sweep.cache.get(w.Sweep, p)
+		if err != nil || at.Clients == nil || !slices.Contains(spared, p) {
+			return false
+		}
+		return t.means[p].Value >= meter.Milliseconds(time.Duration(at.Clients.Timeout))
+	})
+	switch {
+	case len(waiting) == 0:
+		return ""
+	case len(spared) == 1:
+		return ", but its clients' longest wait averages " + t.length(waiting[0])
+	}
+	return ", but the clients' longest wait averages " + t.lengths(waiting)
+}
+
+// lengths lists the means of some cases, each with the name of its case.
+func (t *telling) lengths(points []int) string {
+	return prose.And(prose.Strings(points, func(p int) string { return t.length(p) + " with " + t.w.caseName(p) }))
+}
+
+func (t *telling) length(point int) string {
+	if t.means[point].Above {
+		return "more than " + t.Value(t.shown(point))
+	}
+	return t.Value(t.shown(point))
 }

@@ -75,18 +75,19 @@ type Facts uint
 
 // The facts.
 const (
-	Any          Facts = 1 << iota // true of every scenario
-	Store                          // it has a protocol with clients
-	System                         // it has services or programs
-	HasFaults                      // whether or not they strike
-	MayBeDown                      // faults, the network or a limited capacity can stop the service
-	FaultsRecur                    // so its outages are a sample
-	HasDiagram                     // a block diagram says when the service works
-	LimitedSpeed                   // of a processor, a disk or a link; otherwise the throughput only repeats the load
-	ClosedLoop                     // its clients wait for each response, so the latency decides the throughput
-	Compared                       // it is a comparison of protocols or of a few cases
-	BackupReads                    // its clients read from backups
-	OurDuration                    // its text has no duration that the user wrote
+	Any                Facts = 1 << iota // true of every scenario
+	Store                                // it has a protocol with clients
+	System                               // it has services or programs
+	HasFaults                            // whether or not they strike
+	MayBeDown                            // faults, the network or a limited capacity can stop the service
+	FaultsRecur                          // so its outages are a sample
+	HasDiagram                           // a block diagram says when the service works
+	LimitedSpeed                         // of a processor, a disk or a link; otherwise the throughput only repeats the load
+	ClosedLoop                           // its clients wait for each response, so the latency decides the throughput
+	Compared                             // it is a comparison of protocols or of a few cases
+	BackupReads                          // its clients read from backups
+	OurDuration                          // its text has no duration that the user wrote
+	ComparedUnderFault                   // it is Compared, and HasFaults
 )
 
 // topics is a set of the questions that a sweep can ask by varying a setting.
@@ -148,6 +149,8 @@ var table = []row{
 	{name: MTTF, is: Nature{Kind: Survival}, leads: FaultsRecur | HasDiagram, roles: OfClients | Tracked},
 	{name: MTTR, is: outageLength, leads: FaultsRecur | HasDiagram, roles: OfClients | Tracked},
 	{name: Longest, is: outageLength, leads: Compared, answers: faults, roles: OfClients | Tracked | Spotless},
+	// A store without an outage can still make its clients wait for a timeout.
+	{name: meter.MaximumName, is: Nature{Kind: Latency, Form: RunsMaximum, Below: 1}, leads: ComparedUnderFault, roles: OfClients | detail},
 	{name: meter.MessagesName, leads: Compared, roles: OfClients},
 	{name: meter.ServedName, is: served, leads: System, roles: OfClients | Spotless | detail},
 	{name: Outages, is: Nature{Kind: Survival}, leads: System, roles: OfClients | Tracked | Spotless},
@@ -177,7 +180,6 @@ var table = []row{
 	{name: meter.MeanName, is: meanLatency, roles: OfClients | detail},
 	{name: meter.P95Name, is: percentile(0.95), roles: OfClients | detail},
 	{name: meter.P999Name, is: percentile(0.999), roles: OfClients | detail},
-	{name: meter.MaximumName, is: Nature{Kind: Latency, Form: RunsMaximum, Below: 1}, roles: OfClients | detail},
 	{name: meter.ErrorRateName, is: unserved, roles: OfClients | detail},
 	{name: meter.EndedName, roles: OfClients | detail},
 	{name: ByRequest, is: served, roles: OfClients | Tracked | Spotless | detail},

@@ -189,7 +189,7 @@ func (r *plotting) statisticName() string {
 		return m
 	case r.stat == runs.Mean && r.pooled():
 		return m
-	case r.stat == runs.Mean && r.t.Measures[r.y].IsPercentile():
+	case r.stat == runs.Mean && (r.t.Measures[r.y].IsPercentile() || r.t.Measures[r.y].IsMaximum()):
 		return "mean of each run's " + m
 	case r.stat == runs.Mean && (strings.Contains(m, ": ") || slices.Contains(strings.Fields(m), "mean")):
 		return m // "mean db: waiting" would be hard to read

@@ -186,6 +186,51 @@ func crossing(claiming, series []*Curve) []*Curve {
 	return nil
 }
 
+// Within returns the effect at each level of another factor, averaged over the remaining factors. It returns nil if that factor
+// makes little difference to the effect, so that one average describes it.
+func (e *Effect) Within(other int) []*Curve {
+	m := e.Series[0].metric
+	byLevel := make([][][]int, len(m.table.Factors[other].Levels))
+	for _, points := range m.series(e.Factor) {
+		level := m.table.Points[points[0]][other]
+		// Only series with the same levels can be averaged.
+		if len(byLevel[level]) == 0 || m.haveSameLevels(e.Factor, byLevel[level][0], points) {
+			byLevel[level] = append(byLevel[level], points)
+		}
+	}
+	byLevel = slices.DeleteFunc(byLevel, func(series [][]int) bool { return len(series) == 0 })
+	alpha := e.Series[0].alpha * float64(len(e.Series)) / float64(len(byLevel))
+	var curves []*Curve
+	for _, series := range byLevel {
+		curves = append(curves, m.curve(e.Factor, alpha, series))
+	}
+	if !slices.ContainsFunc(curves[1:], curves[0].changesUnlike) {
+		return nil
+	}
+	return curves
+}
+
+func (m *metric) haveSameLevels(factor int, a, b []int) bool {
+	return slices.EqualFunc(a, b, func(p, q int) bool { return m.table.Points[p][factor] == m.table.Points[q][factor] })
+}
+
+// changesUnlike reports whether two curves differ by more than an offset.
+func (c *Curve) changesUnlike(other *Curve) bool {
+	if len(c.Means) != len(other.Means) {
+		return true
+	}
+	const much = 0.25 // of the greater effect
+	tolerance := much * max(c.Range(), other.Range())
+	for i := range c.Means {
+		own := c.Means[i].Value - c.Means[0].Value
+		others := other.Means[i].Value - other.Means[0].Value
+		if math.Abs(own-others) > tolerance {
+			return !c.Flat() || !other.Flat() // rounding alone is no effect
+		}
+	}
+	return false
+}
+
 // Unused reports whether the factor leaves the mean of every series exactly as it is.
 func (e *Effect) Unused() bool {
 	return !slices.ContainsFunc(e.Series, func(c *Curve) bool { return !c.Flat() })

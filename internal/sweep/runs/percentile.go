@@ -25,6 +25,15 @@ var percentileName = regexp.MustCompile(`, (median|p[0-9.]+|[0-9.]+(st|nd|rd|th)
 // IsPercentile reports whether a metric's name marks it as a percentile, as in "latency, p95".
 func (m Measure) IsPercentile() bool { return percentileName.MatchString(m.Name) }
 
+var maximumName = regexp.MustCompile(`(^|: )((max|maximum|longest|peak|deepest|highest|largest) |recovery point$)|, max(imum)?$`)
+
+// IsMaximum reports whether a metric's name marks it as the highest value of a run, as in "max clock skew". The mean over the runs
+// is no maximum, so it must not go by that name alone.
+func (m Measure) IsMaximum() bool { return maximumName.MatchString(m.Name) }
+
+// MeanOfMaxima names the mean of a metric for which [Measure.IsMaximum] is true, after the metric's own name.
+const MeanOfMaxima = "mean of runs"
+
 func (t *Table) isPercentile(metric int) bool { return t.Kind(metric) == measure.KindPercentile }
 
 // Pooled reports whether a metric is a percentile whose samples are known for every run of a point that has a value. Its estimate

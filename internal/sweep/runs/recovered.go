@@ -30,6 +30,7 @@ func (d *Difference) testIntervals(a, b sample) {
 		ratio := logRatio.mapped(math.Exp)
 		ratio.Error = math.NaN()
 		d.setRatio(ratio)
+		d.Skewed = !nearOne(a, b) // the ratio of two availabilities says nothing
 		d.P = p
 		d.Method = "from the ratio, conservative"
 	}

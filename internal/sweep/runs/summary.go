@@ -293,6 +293,7 @@ type SummaryMeasure struct {
 	Max     *float64        `json:"max"`
 	Part    *float64        `json:"part"` // the summed numerator and denominator of the mean; null unless the metric is a ratio
 	Whole   *float64        `json:"whole"`
+	Spread  *Spread         `json:"spread,omitempty"` // set if the runs fall into distinct groups
 }
 
 // SummaryEstimate is an Estimate in a Summary.
@@ -384,7 +385,7 @@ func (t *Table) summaryPoint(p int) SummaryPoint {
 	for m := range t.Measures {
 		c := t.Cell(p, m)
 		s.Measures = append(s.Measures, SummaryMeasure{t.Measures[m].Name, ids[t.Measures[m].Name], t.Measures[m].Unit, c.N, c.Missing, c.Mean.JSON(),
-			finite(c.SD), c.Median.JSON(), c.P90.JSON(), c.P99.JSON(), finite(c.Min), finite(c.Max), finite(c.Part), finite(c.Whole)})
+			finite(c.SD), c.Median.JSON(), c.P90.JSON(), c.P99.JSON(), finite(c.Min), finite(c.Max), finite(c.Part), finite(c.Whole), t.Spread(p, m)})
 	}
 	return s
 }
