@@ -69,6 +69,7 @@ func (c *command) compareProtocols(cmd *cobra.Command, names []string, f compari
 	if err != nil {
 		return err
 	}
+	c.SayStarters(names...)
 	if forStress != nil {
 		fmt.Fprintf(c.Err, "warning: compare does not judge %s; use %s stress for that\n", prose.And(forStress), c.Name)
 	}
@@ -78,7 +79,7 @@ func (c *command) compareProtocols(cmd *cobra.Command, names []string, f compari
 	if err := possible(w.Scenario.Name, w.Extent()); err != nil {
 		return err
 	}
-	f.anyFolder = true
+	f.isAdHoc = true
 	return c.runSweep(w, f.sweeping)
 }
 

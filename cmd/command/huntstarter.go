@@ -27,6 +27,7 @@ func (c *command) openHunt(cmd *cobra.Command, arg string, sets, also []string) 
 	if err != nil {
 		return nil, false, err
 	}
+	c.SayStarters(arg)
 	isSwarm = s.Swarm != nil || getsFaults(s)
 	if cmd.Flags().Changed("swarm") {
 		isSwarm, _ = cmd.Flags().GetBool("swarm")

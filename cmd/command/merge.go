@@ -59,7 +59,7 @@ func (c *command) mergeParts(arg string, f mergeFlags) error {
 }
 
 func (c *command) mergeSweep(s *sweep.Sweep, dir string, f mergeFlags) error {
-	d := destination{sweep: s, out: orDefault(f.out, s), json: f.json, verbose: f.verbose}
+	d := destination{sweep: s, out: c.sweepFolder(s, f.out, false, f.fresh), json: f.json, verbose: f.verbose}
 	d.discard = resultdir.DiscardIf(f.fresh, d.out)
 	done, err := d.prepare()
 	if done && !f.fresh || err != nil {

@@ -79,6 +79,7 @@ func (c *command) planSweep(arg string, g gridFlags, dir string) error {
 	if err != nil {
 		return err
 	}
+	c.SayWhichScenario(s.Scenario)
 	if err := c.checkPlanDir(dir, s.Key(), s.Task().About); err != nil {
 		return err
 	}

@@ -1,15 +1,20 @@
 package command
 
 import (
+	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 
 	"github.com/spf13/cobra"
 
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/commands/stress/deployment"
+	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/files/resultdir"
 	"lightcone/internal/studies"
@@ -187,13 +192,30 @@ func (c *command) runPlan(p *scenario.Plan, study scenario.Study, arg string, ch
 
 // saveRun saves the files of a run. If they had to go to another folder, the report names that one.
 func (c *command) saveRun(r *runReport) (err error) {
-	r.dir, err = c.SaveBy(resultdir.Rule{}, r.dir, r.files)
+	wanted := r.dir
+	replacesOthers := holdsOtherRun(wanted, r.Plan.Seed, r.files)
+	r.dir, err = c.SaveBy(resultdir.Rule{}, wanted, r.files)
+	if err == nil && r.dir == wanted && replacesOthers {
+		c.Note("this run has replaced the results of other settings in %s; to keep both, use --out", r.dir)
+	}
 	r.replay = c.replayCommand(r.dir, "repro.json")
 	r.minimized.replay = c.replayCommand(r.dir, minimizedRepro)
 	if r.minimized.diagram != "" {
 		r.minimized.diagram = filepath.Join(r.dir, minimizedDiagram)
 	}
 	return err
+}
+
+// holdsOtherRun reports whether a folder has the results of another seed, or of another scenario than the one among files.
+func holdsOtherRun(dir string, seed uint64, files []result.File) bool {
+	var earlier struct{ Seed uint64 }
+	manifest, err := os.ReadFile(filepath.Join(dir, result.ManifestName))
+	if err != nil || json.Unmarshal(manifest, &earlier) != nil {
+		return false
+	}
+	settings, _ := os.ReadFile(filepath.Join(dir, scenario.Declared)) // it has the overrides written in
+	differs := func(f result.File) bool { return f.Name == scenario.Declared && !bytes.Equal(f.Data, settings) }
+	return earlier.Seed != seed || slices.ContainsFunc(files, differs)
 }
 
 // printRun prints the result of a run, and sets the exit code.

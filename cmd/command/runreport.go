@@ -60,6 +60,7 @@ func (c *command) report(r runReport) {
 	c.failure(r)
 	solution := r.ExerciseAnswer()
 	c.givenExecution(solution)
+	c.givenExecution(r.Timestamps())
 	c.overview(overview.Requests)
 	switch {
 	case r.verbose:

@@ -26,6 +26,9 @@ func (c *command) openTraced(cmd *cobra.Command, arg string, ch choice) (t trace
 		return t, fmt.Errorf("lightcone: %s is the repro of an exploration, which has steps instead of times; use %s replay", arg, c.Invocation)
 	case !isRepro(data):
 		t.plan, t.study, err = ch.plan(c.Catalog, arg)
+		if err == nil {
+			c.SayWhichScenario(t.plan.Scenario)
+		}
 		return t, err
 	case cmd.Flags().Changed("seed") || len(ch.set) > 0:
 		return t, fmt.Errorf("lightcone: %s is a repro, which has its own seed and settings; leave out --seed and --set", arg)

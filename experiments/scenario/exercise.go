@@ -3,6 +3,7 @@ package scenario
 import (
 	"slices"
 
+	"lightcone/internal/exercise/given"
 	"lightcone/internal/exercise/given/answer"
 	"lightcone/sim"
 )
@@ -10,6 +11,16 @@ import (
 // ExerciseAnswer returns the answer to the exercise that the scenario gives, such as an execution or Raft logs.
 func (o *Outcome) ExerciseAnswer() answer.Answer {
 	return answer.Of(o.Trace, o.Plan.Scenario.Params, o.Plan.faultsOfQuestion())
+}
+
+// Timestamps returns the events of a logical clock's random traffic if they are few, for lightcone's own packages.
+func (o *Outcome) Timestamps() answer.Answer {
+	s := o.Plan.Scenario
+	keys := given.KeysOf(s.Params)
+	if !slices.Contains(s.Declaration().Roles, "traffic") || keys.Execution != nil || keys.Load != nil {
+		return answer.Answer{}
+	}
+	return answer.OfTraffic(o.Trace)
 }
 
 // faultsOfQuestion returns the faults by which the answer on given Raft logs decides which servers never vote. It adds a restart for

@@ -68,7 +68,7 @@ func (c *Catalog) Open(arg string, sets ...string) (s *Scenario, study Study, er
 		return nil, in.study, err
 	}
 	if in.folder != "" && s.document.Get("name") == nil {
-		s.Name = NameOf(in.folder)
+		s.Name = NameOfFile(in.folder)
 	}
 	study, err = s.study(in.study)
 	return s, study, err

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"unicode"
+	"unicode/utf8"
 
 	"lightcone/experiments/scenario/internal/datafile"
 	"lightcone/experiments/scenario/internal/hardware"
@@ -45,7 +47,7 @@ func (c *Catalog) resolve(in *Input, sets []string) (*Scenario, error) {
 		return nil, in.problems.Sorted()
 	}
 	overrides, wrong := parseOverrides(sets)
-	s := &Scenario{Name: NameOf(in.file), source: in.text, set: append([]string(nil), sets...), files: in.files.Clone(), catalog: c.or()}
+	s := &Scenario{Name: NameOfFile(in.file), source: in.text, set: append([]string(nil), sets...), files: in.files.Clone(), catalog: c.or()}
 	s.inSweep = in.inSweep
 	invalid := s.build(in.Root, overrides)
 	// The levels of a sweep must keep their spelling, so this comes before any of them enters the document.
@@ -148,26 +150,32 @@ func (s *Scenario) fill(root *document.Value) (ofValues, ofWhole document.Proble
 	return problems, s.check(problems)
 }
 
-// NameOf derives a scenario name from a file name.
+// NameOfFile returns the default name of the scenario in a file, which also names its results. It keeps the letters of any
+// script, so that each file gets a folder of its own.
+func NameOfFile(file string) string {
+	return nameFrom(file, func(r rune) bool { return unicode.In(r, unicode.Letter, unicode.Mark, unicode.Digit) })
+}
+
+// NameOf is like [NameOfFile], but keeps only ASCII, as the key name and the path of a Go module require.
 func NameOf(file string) string {
+	return nameFrom(file, func(r rune) bool { return r < utf8.RuneSelf && unicode.In(r, unicode.Letter, unicode.Digit) })
+}
+
+// nameFrom returns the base name of a file in lower case, with a dash for each character that it must not keep.
+func nameFrom(file string, keeps func(rune) bool) string {
 	base := strings.TrimSuffix(filepath.Base(file), filepath.Ext(file))
 	base = strings.Map(func(r rune) rune {
-		switch {
-		case r >= 'a' && r <= 'z', r >= '0' && r <= '9', r == '-', r == '.':
-			return r
-		case r >= 'A' && r <= 'Z':
-			return r - 'A' + 'a'
+		if keeps(r) || r == '.' {
+			return unicode.ToLower(r)
 		}
 		return '-'
 	}, base)
-	base = strings.TrimLeft(base, "-.")
-	if len(base) > 60 {
-		base = base[:60]
-	}
-	if base == "" {
+	const longest = 60
+	name := []rune(strings.TrimLeft(base, "-."))
+	if len(name) == 0 {
 		return "scenario"
 	}
-	return base
+	return string(name[:min(len(name), longest)])
 }
 
 // At returns the scenario at one point of its sweep. The error lists the problems at that point.
@@ -201,7 +209,7 @@ func (s *Scenario) Overridden(overrides document.Overrides, sets []string) (*Sce
 // that s lacks. isPoint says that the run is a point of the sweep of s. The result lacks the sections for sweeps and hunts.
 func (s *Scenario) grafted(all []short.Override, added []string, isPoint bool) (*Scenario, document.Problems) {
 	at := &Scenario{Name: s.Name, source: s.source, set: slices.Concat(s.set, added), files: s.files.Clone(), catalog: s.catalog}
-	at.replacesExample = s.replacesExample
+	at.meaningOfName = s.meaningOfName
 	at.plain = spelling{s.plain.source, slices.Concat(s.plain.set, added)}
 	at.inSweep = s.inSweep || isPoint
 	known := short.Expansion{Factors: s.expansion.Factors}

@@ -60,7 +60,7 @@ func (c *Catalog) readResolved(name, source string, files *datafile.Set, sets []
 	if root == nil || in.Root == nil {
 		return nil, slices.Concat(in.problems, problems).Sorted()
 	}
-	s := &Scenario{Name: NameOf(in.file), document: root, files: files, catalog: c.or(), inSweep: in.inSweep}
+	s := &Scenario{Name: NameOfFile(in.file), document: root, files: files, catalog: c.or(), inSweep: in.inSweep}
 
 	// A scenario with further overrides starts from the input.
 	s.source = source

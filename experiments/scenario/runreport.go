@@ -53,6 +53,8 @@ func (o *Outcome) Report(files []result.File) *report.Document {
 	add(report.Section{Heading: "Failure summary", Code: summary}, summary != "")
 	solution := o.ExerciseAnswer()
 	add(render.Answer(solution), len(solution.Sentences) > 0)
+	timestamps := o.Timestamps()
+	add(render.Answer(timestamps), len(timestamps.Rows) > 0)
 	setup := o.setupLines()
 	add(report.Section{Heading: "Setup", Text: runreport.Sentences(setup)}, len(setup) > 0)
 	add(report.Section{Heading: "Notes", Text: runreport.Sentences(caveats.Texts(notes.Others))}, len(notes.Others) > 0)

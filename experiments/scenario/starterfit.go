@@ -42,9 +42,23 @@ func (c *Catalog) readExample(example *Input, sets []string) (*Scenario, error) 
 		return nil, err
 	}
 	s.example = example
-	s.replacesExample = s.starter != nil
+	switch name := example.study.Name(); {
+	case s.starter != nil:
+		s.meaningOfName = StarterInPlaceOfExample
+	case example.Root.Get("faults") != nil:
+		s.meaningOfName = "the staged example, with faults (--protocol " + name + " has none)"
+	default:
+		s.meaningOfName = "the staged example (--protocol " + name + " is the starter)"
+	}
 	return s, nil
 }
+
+// StarterInPlaceOfExample is what [Scenario.MeaningOfName] says of a starter.
+const StarterInPlaceOfExample = "the starter, in place of the staged example"
+
+// MeaningOfName says which scenario a name has stood for, if it is that of both a protocol and a staged example. Otherwise it
+// returns "".
+func (s *Scenario) MeaningOfName() string { return s.meaningOfName }
 
 // spoils reports whether overrides add a fault without a time to an example, or give it a network or a size that it cannot take.
 func (c *Catalog) spoils(example *Input, sets []string) bool {

@@ -44,7 +44,7 @@ func (r *Report) addTarget(q Query, d *reliability.Diagram, steady reliability.R
 		return nil
 	case r.Unrepaired:
 		return fmt.Errorf("%w, but some components are never repaired; give each mttr=, "+
-			"or use --goal 'availability>=...' for the average over the mission", errNoMeanTimes)
+			"or use --goal 'availability_by_time>=...' for the average over the mission", errNoMeanTimes)
 	case steady.Availability == 0:
 		return fmt.Errorf("%w, but the system is never up; leave out --target", errNoMeanTimes)
 	case alone.Validate() != nil:

@@ -95,6 +95,9 @@ func (w *Swept) subject(g sweptGoal, point int) string {
 	if g.quantity.Words != "" {
 		words = g.quantity.Words
 	}
+	if w.Table.Measures[g.metric].Name == meter.AvailabilityName {
+		words = metrics.ByOperations
+	}
 	if w.isMean(g) {
 		words = goal.MeanOf(words)
 	}
@@ -151,7 +154,7 @@ func (w *Swept) otherMeanings(point int) (sentences []string) {
 			text = "Here availability is the share of operations that succeeded."
 		case name == result.ByTimeName:
 			text = w.shareOfOperations(point)
-		case w.isPerFailure(g):
+		case w.isPerFailure(g) && g.quantity.ID != metrics.PerFailureID:
 			text = "To bound the total of a year, write " + metrics.YearlyDowntimeID + "."
 		}
 		if text != "" && !slices.Contains(sentences, text) {

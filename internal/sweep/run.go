@@ -16,6 +16,7 @@ import (
 	"lightcone/internal/analysis/meter"
 	"lightcone/internal/analysis/metrics"
 	"lightcone/internal/input/document"
+	"lightcone/internal/input/grid"
 	"lightcone/internal/sweep/batch"
 	"lightcone/internal/sweep/runs"
 	"lightcone/sim/measure"
@@ -23,14 +24,29 @@ import (
 
 // Task returns the sweep's runs as a task for package batch.
 func (s *Sweep) Task() batch.Task {
-	return batch.Task{Key: s.Key(), About: s.about(), Points: s.Scenario.Vary.Size(), Need: s.need, Sequential: s.Seeds().Count == 0, Run: s.run}
+	return batch.Task{Key: s.Key(), RunsKey: s.runsKey(), About: s.about(), Points: s.Scenario.Vary.Size(), Need: s.need, Sequential: s.Seeds().Count == 0, Run: s.run}
 }
 
 // Key returns a hash that identifies the runs. It covers the scenario with its overrides, data files and programs, and
 // scenario.Keyed.
-func (s *Sweep) Key() string {
+func (s *Sweep) Key() string { return s.keyOf(s.Scenario.Source()) }
+
+// runsKey is like Key, but leaves out the section plot, so that an edit of a plot costs no finished run.
+func (s *Sweep) runsKey() string {
+	c := s.Scenario
+	if len(c.Plot) == 0 {
+		return s.Key()
+	}
+	text, err := c.Catalog().Rewritten(nil, StudyFile, c.Source(), []string{"plot=null"}, false)
+	if err != nil { // the text cannot be read by itself
+		return s.Key()
+	}
+	return s.keyOf(text)
+}
+
+func (s *Sweep) keyOf(source string) string {
 	var inputs []any
-	for _, in := range s.inputs() {
+	for _, in := range s.inputs(source) {
 		inputs = append(inputs, in.values...)
 	}
 	text, err := json.Marshal(inputs)
@@ -47,7 +63,7 @@ type input struct {
 	values []any  // go into the key, so released sweeps resume only if these and their order stay
 }
 
-func (s *Sweep) inputs() []input {
+func (s *Sweep) inputs(source string) []input {
 	study := ""
 	name := s.Scenario.Name
 	if s.Study != nil {
@@ -65,7 +81,7 @@ func (s *Sweep) inputs() []input {
 	all := []input{
 		{"version " + scenario.Version, []any{scenario.Keyed}},
 		{"scenario " + name, []any{study, s.Scenario.Name}},
-		{"its text " + shortHash(s.Scenario.Source()), []any{s.Scenario.Source()}},
+		{"its text " + shortHash(source), []any{source}},
 		{"settings " + orNone(strings.Join(sets, " ")), []any{sets}},
 		{"files " + orNone(strings.Join(files, ", ")), []any{s.dataFiles()}},
 	}
@@ -83,7 +99,7 @@ func shortHash(text string) string {
 // about describes the inputs, and what follows from them.
 func (s *Sweep) about() []string {
 	var lines, varied []string
-	for _, in := range s.inputs() {
+	for _, in := range s.inputs(s.Scenario.Source()) {
 		lines = append(lines, in.line)
 	}
 	for _, f := range s.Factors {
@@ -148,22 +164,13 @@ func (s *Sweep) firstRun() ([]byte, error) {
 	return s.record(0, o)
 }
 
-// checkMeasures reports metrics that the scenario names and that no point measures, given the first run. If that run
-// lacks one, it also runs the first seed with each other level of each factor, and at the last point. It does
-// nothing if a factor varies the "protocol", "until", "availability" or "clients" key, since a metric may then need any
-// combination of levels.
+// checkMeasures reports metrics that the scenario names and that no point measures, given the first run. While one is
+// lacking, it also runs the first seed at further points.
 func (s *Sweep) checkMeasures(first *scenario.Outcome) error {
-	for _, f := range s.Scenario.Vary {
-		for _, o := range f.Paths() {
-			if slices.Contains([]string{"protocol", "until", "availability", "clients"}, o.Steps[0].Name) && len(o.Steps) == 1 {
-				return nil
-			}
-		}
-	}
 	have := withMetricsOf(first, nil)
-	for _, point := range slices.Compact(append(s.levelPoints(), s.Scenario.Vary.Size()-1)) {
-		if point == 0 || s.missing(have) == nil {
-			continue
+	for _, point := range s.pointsToSearch() {
+		if s.missing(have) == nil {
+			break
 		}
 		o, err := s.outcome(point, s.Seeds().First, true)
 		if err != nil {
@@ -179,6 +186,25 @@ func (s *Sweep) checkMeasures(first *scenario.Outcome) error {
 		return fmt.Errorf("%v\n%w", err, cause)
 	}
 	return err
+}
+
+// pointsToSearch returns the points that may have a metric which the first lacks: those with another level of one factor, and the
+// last. If a factor varies a key that decides which metrics exist, any combination of levels may, so all other points follow.
+func (s *Sweep) pointsToSearch() []int {
+	last := s.Scenario.Vary.Size() - 1
+	points := slices.Compact(append(s.levelPoints(), last))
+	decidesMetrics := func(o document.Override) bool {
+		return slices.Contains([]string{"protocol", "until", "availability", "clients"}, o.Path)
+	}
+	if slices.ContainsFunc(s.Scenario.Vary, func(f grid.Variable) bool { return slices.ContainsFunc(f.Paths(), decidesMetrics) }) {
+		first := slices.Clone(points)
+		for point := range last {
+			if !slices.Contains(first, point) {
+				points = append(points, point)
+			}
+		}
+	}
+	return points[1:]
 }
 
 // withMetricsOf adds the names of a run's metrics to a list, unless they are already in it.
@@ -243,6 +269,10 @@ func (s *Sweep) missing(have []string) error {
 		path := document.Element("$.goals", i)
 		if want := s.refusal(g); want != "" {
 			problems = append(problems, v.Problem(path, v.String(), want))
+			continue
+		}
+		if g.quantity.ID == metrics.PerFailureID && !slices.Contains(have, g.ref) {
+			problems = append(problems, v.Problem(path, v.String()+", which only primary-backup measures", "mttr, the mean length of an outage, or rto"))
 			continue
 		}
 		if meant := metrics.Meant(g.ref); meant != g.ref && !slices.ContainsFunc(have, func(name string) bool { return runs.RefersTo(g.ref, name) }) {

@@ -26,9 +26,14 @@ func (w *Swept) waitsFigure() (f Figure, ok bool) {
 		plot.Panels = append(plot.Panels, w.waitsPanel(p, window))
 	}
 	const maxStacked = 3
+	plot.Columns = 1
 	if len(plot.Panels) > maxStacked {
 		plot.Columns = 2
 	}
+	// Low panels keep all cases on one screen.
+	const margins, perRow = 4.0, 3.2 // in centimeters
+	rows := (len(plot.Panels) + plot.Columns - 1) / plot.Columns
+	plot.Height = margins + perRow*float64(rows)
 	plot.Caption = fmt.Sprintf("Seed %d of each. A dot is the slowest operation that began in a period of %s.",
 		w.Sweep.Seeds().First, briefSeconds(seconds(window.Length())/plottedPeriods))
 	if faults, _ := w.caseFaults(); faults != "" {

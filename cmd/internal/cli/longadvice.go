@@ -11,6 +11,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/input/amount"
+	"lightcone/internal/input/document"
 	"lightcone/internal/setup/precedence"
 	"lightcone/internal/sweep"
 	"lightcone/internal/sweep/runs"
@@ -74,13 +75,99 @@ func (q *Question) namesOtherMetrics() bool {
 	return q.Sweep != nil && slices.ContainsFunc(q.Sweep.Scenario.NamedMetrics(), needsClients)
 }
 
-// shortened returns the command with a share of the run's duration.
+// fewestSeeds give a confidence interval.
+const fewestSeeds = 2
+
+// shortened returns a command that takes a share of the time, and asks the same question. Fewer seeds only widen the confidence
+// intervals, so a sweep gives up those first.
 func (q *Question) shortened(p *scenario.Plan, share float64) string {
-	if q == nil || q.Sweep != nil && slices.ContainsFunc(q.Sweep.Factors, func(f runs.Factor) bool { return f.Name == "duration" }) {
+	if q == nil {
+		return ""
+	}
+	fewer := q.Options
+	if q.Sweep != nil && q.Sweep.Seeds().Count > fewestSeeds {
+		all := float64(q.Sweep.Seeds().Count)
+		seeds := int(share * all)
+		fewer.Seeds = strconv.Itoa(max(seeds, fewestSeeds))
+		if seeds >= fewestSeeds {
+			return suggestion("this takes about a minute, with fewer seeds", q.commandWith(fewer))
+		}
+		share *= all / fewestSeeds
+	}
+	if advice := q.withShorterRuns(p, fewer, share); advice != "" || fewer.Seeds == q.Options.Seeds {
+		return advice
+	}
+	return suggestion("this is quicker, with fewer seeds", q.commandWith(fewer))
+}
+
+// belowLimit returns the command with a share of the duration, for runs that limits.events would stop.
+func (q *Question) belowLimit(p *scenario.Plan, share float64) string {
+	if q == nil {
+		return ""
+	}
+	return q.withShorterRuns(p, q.Options, share)
+}
+
+// withShorterRuns returns the command with some options and a share of the run's duration, or "" if that would change the question.
+func (q *Question) withShorterRuns(p *scenario.Plan, o sweep.Options, share float64) string {
+	if q.Sweep != nil && slices.ContainsFunc(q.Sweep.Factors, func(f runs.Factor) bool { return f.Name == "duration" }) {
 		return ""
 	}
 	duration := roundDown(SaturatedDuration(share * time.Duration(p.Scenario.Duration).Seconds()))
-	return suggestion("this shorter form takes about a minute or less", q.commandWith(q.Options, "duration="+amount.Short(duration)))
+	set := "duration=" + amount.Short(duration)
+	long := q.scenarios(o)
+	short := q.scenarios(withSets(o, set))
+	if len(short) == 0 || !slices.EqualFunc(long, short, asksTheSame) {
+		return ""
+	}
+	return suggestion("this shorter form takes about a minute or less", q.commandWith(o, set))
+}
+
+// scenarios returns the scenario of the run with some options, or those of the sweep's first points. It returns nil if they would
+// be refused.
+func (q *Question) scenarios(o sweep.Options) (list []*scenario.Scenario) {
+	if q.Sweep == nil {
+		s, _, err := q.Catalog.Open(q.Arg, o.Set...)
+		if err != nil {
+			return nil
+		}
+		return []*scenario.Scenario{s}
+	}
+	w, err := sweep.New(q.Catalog, q.Arg, o)
+	if err != nil {
+		return nil
+	}
+	const maxPoints = 100
+	for point := range min(w.Extent().Points, maxPoints) {
+		at, err := w.At(w.Point(point))
+		if err != nil {
+			return nil
+		}
+		list = append(list, at)
+	}
+	return list
+}
+
+// asksTheSame reports whether a scenario still measures the same with a shorter duration. It must keep its warm-up, measure for
+// at least as long again, and have time for each fault that happens once.
+func asksTheSame(long, short *scenario.Scenario) bool {
+	if short.WarmUp != long.WarmUp || short.Duration < 2*short.WarmUp {
+		return false
+	}
+	return slices.EqualFunc(long.Faults, short.Faults, func(before, after scenario.Fault) bool {
+		return endOf(before) >= long.Duration || endOf(after) < short.Duration
+	})
+}
+
+// endOf returns when a fault at a given time ends, or begins if it has no end. It returns 0 for any other fault.
+func endOf(f scenario.Fault) document.Duration {
+	switch {
+	case f.At == nil:
+		return 0
+	case f.For == nil:
+		return *f.At
+	}
+	return *f.At + *f.For
 }
 
 // ForLongSweep returns the advice for rare faults, or else the command with a share of the seeds.
@@ -99,17 +186,10 @@ func (q *Question) ForLongSweep(share float64) string {
 	if advice := q.ForRareFaults(p, 0); advice != "" {
 		return advice
 	}
-	const fewestSeeds = 2 // for a confidence interval
-	seeds := int(share * float64(q.Sweep.Seeds().Count))
-	switch {
-	case share >= 1: // the sweep is large, but not slow
+	if share >= 1 { // the sweep is large, but not slow
 		return ""
-	case seeds < fewestSeeds:
-		return q.shortened(p, share)
 	}
-	fewer := q.Options
-	fewer.Seeds = strconv.Itoa(seeds)
-	return suggestion("this takes about a minute, with fewer seeds", q.commandWith(fewer))
+	return q.shortened(p, share)
 }
 
 // stressCommand returns the command stress for the scenario, or "" if stress would refuse it.
@@ -125,13 +205,7 @@ func (q *Question) stressCommand() string {
 
 // commandWith returns the user's command with some options and further overrides, or "" if it would be refused.
 func (q *Question) commandWith(o sweep.Options, sets ...string) string {
-	for _, set := range sets {
-		key := precedence.Path(set)
-		isReplaced := func(old string) bool {
-			return precedence.Path(old) == key || precedence.Contains(key, precedence.Path(old))
-		}
-		o.Set = append(slices.DeleteFunc(slices.Clone(o.Set), isReplaced), set)
-	}
+	o = withSets(o, sets...)
 	if q.Sweep == nil {
 		if _, _, err := q.Catalog.Open(q.Arg, o.Set...); err != nil {
 			return ""
@@ -144,6 +218,18 @@ func (q *Question) commandWith(o sweep.Options, sets ...string) string {
 	}
 	out := filepath.Join("out", w.Scenario.Name+"-"+w.Key()[:6]) // the usual folder belongs to the sweep that is interrupted
 	return q.CommandOn("sweep", q.Arg) + flagsOf(o) + " --out " + PathArgument(out)
+}
+
+// withSets returns options with further overrides, in place of those that they replace.
+func withSets(o sweep.Options, sets ...string) sweep.Options {
+	for _, set := range sets {
+		key := precedence.Path(set)
+		isReplaced := func(old string) bool {
+			return precedence.Path(old) == key || precedence.Contains(key, precedence.Path(old))
+		}
+		o.Set = append(slices.DeleteFunc(slices.Clone(o.Set), isReplaced), set)
+	}
+	return o
 }
 
 // flagsOf returns options as they are typed, each after a space.

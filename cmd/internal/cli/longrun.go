@@ -76,7 +76,11 @@ func (o *RunMonitor) warnIfLong(p *scenario.Plan, first, now milestone) {
 		share = min(share, reached/2)
 	}
 	advice := o.Question.ForRareFaults(p, eventRate)
-	if advice == "" {
+	switch {
+	case advice != "":
+	case toLimit < toGo: // fewer seeds would not let a run finish
+		advice = o.Question.belowLimit(p, share)
+	default:
 		advice = o.Question.shortened(p, share)
 	}
 	o.tell(p.Scenario.Name, text+advice)

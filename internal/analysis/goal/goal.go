@@ -1,4 +1,4 @@
-// Package goal finds the first point of a sweep, in the user's order, that meets bounds such as availability>99.99%.
+// Package goal finds the first point of a sweep, in the user's order, that meets bounds such as availability_by_time>99.99%.
 //
 // [Parse] reads a goal, and [Goal.In] converts it to the unit of its metric. [Bound.Judge] compares it with a
 // confidence interval. [Decide] takes the findings of all points, and gives the answer. The package neither searches nor
@@ -25,7 +25,7 @@ type Goal struct {
 // String returns the goal in the form that Parse reads.
 func (g Goal) String() string { return g.Metric + g.Relation + g.Value }
 
-const examples = "'availability>99.99%' or 'latency_p99<40ms'"
+const examples = "'availability_by_time>99.99%' or 'latency_p99<40ms'"
 
 // Parse reads METRIC<VALUE, or the same with <=, > or >=. It also reads NAME=VALUE for the names in own, such as
 // survives=site. The caller checks and judges those goals itself.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"lightcone/internal/analysis/goal"
+	"lightcone/internal/analysis/meter"
 	"lightcone/models/reliability"
 )
 
@@ -32,6 +33,8 @@ const (
 // The ids of the quantities.
 const (
 	ByTimeID         = "availability_by_time"
+	ByOperationsID   = "availability_by_operations"
+	PerFailureID     = "downtime_per_failure"
 	UnavailabilityID = "unavailability"
 	NinesID          = "nines"
 	YearlyDowntimeID = "downtime_per_year"
@@ -48,12 +51,16 @@ const (
 	FirstFailureID   = "first_failure"
 )
 
+// ByOperations is how the line of a goal names the share of operations that succeeded.
+const ByOperations = "availability by operations"
+
 // SecondsPerYear converts an unavailability to the unit of the downtime per year.
 const SecondsPerYear = reliability.Year * 3600
 
 var (
 	everywhere = []string{InSweep, InStress, InAvailability}
 	ofRuns     = []string{InSweep, InStress}
+	ofSweeps   = []string{InSweep}
 	ofDiagrams = []string{InAvailability}
 )
 
@@ -63,6 +70,10 @@ var Vocabulary = []Quantity{
 	{ID: UnavailabilityID, Kind: OutageTime, Unit: "of the time", commands: everywhere},
 	{ID: NinesID, Kind: OutageTime, Unit: "nines", commands: everywhere},
 	{ID: YearlyDowntimeID, Kind: OutageTime, Aliases: []string{"downtime"}, Unit: "s/year", Words: "downtime", commands: everywhere},
+
+	// The runs have these as the metrics availability and downtime. In a goal, those two words can also mean a quantity above.
+	{ID: ByOperationsID, Kind: OutageTime, Unit: "of operations", Words: ByOperations, commands: ofSweeps},
+	{ID: PerFailureID, Kind: OutageTime, Unit: "s", Words: "downtime", commands: ofSweeps},
 
 	{ID: LongestID, Kind: OutageTime, Aliases: []string{"rto", "outage", "failover"}, Unit: "s", Words: "the longest outage", commands: ofRuns},
 	{ID: RecoveryPointID, Kind: Damage, Aliases: []string{"rpo"}, Unit: "s", Words: "the longest span of lost writes", commands: ofRuns},
@@ -108,7 +119,7 @@ func Resolve(name string) (q Quantity, site string, ok bool) {
 func Meant(word string) string {
 	switch {
 	case word == "uptime" || word == "sla":
-		return "availability"
+		return ByTimeID
 	case percentileWord.MatchString(word):
 		return "latency_" + word
 	}
@@ -143,6 +154,10 @@ func (q Quantity) MetricAt(site string) string {
 	switch {
 	case q.ID == YearlyDowntimeID:
 		return UnavailabilityID
+	case q.ID == ByOperationsID:
+		return meter.AvailabilityName
+	case q.ID == PerFailureID:
+		return "downtime"
 	case site != "":
 		return SiteID(site) + "." + q.ID
 	}

@@ -26,6 +26,9 @@ type Task struct {
 	// About describes the key for people, with one line per item and the same order for every key. If keys differ, the
 	// error shows the lines that differ.
 	About []string
+	// RunsKey is like Key, but leaves out what seldom changes a record. A journal with the same RunsKey is resumed if its
+	// first run gives the same record again. It may be "".
+	RunsKey string
 	// Points is the number of points in the grid.
 	Points int
 	// Need returns how many replications a point needs, given the records of its first replications. It is first called

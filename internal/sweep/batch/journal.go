@@ -39,6 +39,7 @@ func openJournal(dir string, t Task, s Shard) (*journal, runs, error) {
 		h := t.header(s)
 		h.Version = release.Version
 		h.Build = thisBuild()
+		h.RunsKey = t.RunsKey
 		if err := writeRuns(name, filepath.Join(dir, freshFile), h, nil, false); err != nil {
 			return nil, runs{}, err
 		}
@@ -46,6 +47,9 @@ func openJournal(dir string, t Task, s Shard) (*journal, runs, error) {
 	kept, err := readRuns(name)
 	if err != nil {
 		return nil, runs{}, fmt.Errorf("%s cannot be read: %w; remove %s to begin anew", name, err, dir)
+	}
+	if kept.serve(t) {
+		kept.header.Key = t.Key
 	}
 	if err := kept.header.check(name, t, s); err != nil {
 		return nil, runs{}, err
@@ -73,6 +77,21 @@ func openJournal(dir string, t Task, s Shard) (*journal, runs, error) {
 	j := &journal{name: name, f: f, size: kept.good, stop: make(chan struct{}), lost: make(chan error, 1)}
 	j.stopped.Go(j.saveNowAndThen)
 	return j, kept, nil
+}
+
+// serve reports whether the runs of a journal are those of a task.
+func (r *runs) serve(t Task) bool {
+	if r.header.Key == t.Key {
+		return true
+	}
+	hasSameRunsKey := t.RunsKey != "" && r.header.RunsKey == t.RunsKey
+	return hasSameRunsKey && (len(r.entries) == 0 || again(journalFile, t, r.entries[0]) == nil)
+}
+
+// HoldsOtherTask reports whether a work directory has a journal that [Run] would not resume because it belongs to another task.
+func HoldsOtherTask(dir string, t Task) bool {
+	kept, err := readRuns(filepath.Join(dir, journalFile))
+	return err == nil && !kept.serve(t)
 }
 
 // cleaned rewrites a journal without its unreadable lines.

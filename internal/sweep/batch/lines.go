@@ -33,6 +33,7 @@ type header struct {
 	// Only a journal has these. A finished shard has the same bytes on every machine.
 	Version string `json:"version,omitempty"`
 	Build   string `json:"build,omitempty"`
+	RunsKey string `json:"runs_key,omitempty"`
 }
 
 func (t Task) header(s Shard) header {

@@ -68,7 +68,7 @@ A system whose decision diagram needs more than a million nodes cannot be solved
   lightcone availability "parallel(2 * drive(mttf=25000h))" --mission 1y
   lightcone availability "majority(in(zone1=0.999, 2 * 0.99), in(zone2=0.999, 0.99))"
   lightcone availability "parallel(common(beta=0.1, 3 * 0.95))"
-  lightcone availability "parallel(2 * 0.95)" --vary count=2,3,4 --goal 'availability>99.99%'
+  lightcone availability "parallel(2 * 0.95)" --vary count=2,3,4 --goal 'availability_by_time>99.99%'
   lightcone availability system.rbd --simulate --out out/system
   lightcone availability gates.xml events.xml --top "no water"`,
 		Args: func(cmd *cobra.Command, args []string) error {
@@ -125,7 +125,7 @@ A system whose decision diagram needs more than a million nodes cannot be solved
 	f.StringVar(&mission, "mission", "", "also analyze a mission of this length that starts with all components up: 720h, 30d")
 	f.StringVar(&given.target, "target", "", "print the probability of meeting this availability over a month, or over the mission: 99.9%")
 	f.StringArrayVar(&given.vary, "vary", nil, "vary a count or an attribute: --vary count=1,2,3 or --vary db.mttr=1h,4h (repeatable)")
-	f.StringArrayVar(&goals, "goal", nil, "name the first setting that meets a bound: --goal 'availability>99.99%' (repeatable)")
+	f.StringArrayVar(&goals, "goal", nil, "name the first setting that meets a bound: --goal 'availability_by_time>99.99%' (repeatable)")
 	f.BoolVar(&q.Simulate, "simulate", false, "also simulate the system and compare the results; gives an estimate if the system is too large to solve")
 	f.Uint64Var(&q.Seed, "seed", 1, "seed of the simulation, and of that for --target")
 	f.IntVar(&q.Crews, "crews", 0, "number of repair crews that all components share, solved as a Markov chain (default: one per component)")
@@ -177,7 +177,7 @@ func (c *command) evaluate(source availability.DiagramText, f diagramFlags) erro
 		return err
 	}
 	if f.target != "" && (len(f.vary) > 0 || lacksMeanTimes(d)) { // only the long run can be compared with the target
-		g, err := blocks.ParseGoal("availability>=" + f.target)
+		g, err := blocks.ParseGoal("availability_by_time>=" + f.target)
 		if err != nil {
 			return err
 		}

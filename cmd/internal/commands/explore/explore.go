@@ -136,6 +136,7 @@ func (c *command) exploreScenario(cmd *cobra.Command, arg string, x exploring) e
 	if err != nil {
 		return err
 	}
+	c.SayWhichScenario(s)
 	if x.Untimed {
 		x.applyUntimedDefaults(cmd)
 	}

@@ -125,6 +125,9 @@ func (c *command) pageFiles(p paging) ([]result.File, error) {
 		if err == nil && one.IsExternal() {
 			err = fmt.Errorf("lightcone: the nodes of %s are programs, which a web page cannot start; use run or hunt", one.Name)
 		}
+		if err == nil {
+			c.SayWhichScenario(one)
+		}
 		s.Scenarios, errs = append(s.Scenarios, one), errors.Join(errs, err)
 	}
 	tours, err := site.ReadTours(c.Catalog, p.tours...)

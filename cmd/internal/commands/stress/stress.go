@@ -73,7 +73,7 @@ if no deployment meets the goals, and 4 if one is undecided.`,
   lightcone stress raft --sites a=2,b=1 --sites a=2,b=2,c=witness --rtt 20ms
   lightcone stress raft --sites us-east-1=3,eu-west-1=learner,ap-south-1=0 --vary params.reads=read-index,stale
   lightcone stress raft --sites a=3,b=2 --rtt 20ms --clients a --vary leader=a,b
-  lightcone stress raft --sites a=3 --sites a=1,b=1,c=1 --rtt 20ms --failures server=1h/90d,site=8h/5y --goal 'availability>99.99%'
+  lightcone stress raft --sites a=3 --sites a=1,b=1,c=1 --rtt 20ms --failures server=1h/90d,site=8h/5y --goal 'availability_by_time>99.99%'
   lightcone stress quorum --sites dc1=3,dc2=3 --rtt 40ms --set params.read=local-quorum --vary params.write=local-quorum,each-quorum
   lightcone stress primary-backup --sites a=2,b=2,c=witness --rtt 10ms --set params.replication=semi-sync --vary params.acks=1,2
   lightcone stress etcd --sites a=3,b=3,c=3 --rtt 2ms --crash a --crash n5 --goal survives=given
@@ -96,7 +96,7 @@ if no deployment meets the goals, and 4 if one is undecided.`,
 		deployment.DefaultSeeds, services.DefaultSeeds))
 	flags.StringArrayVar(&f.set, "set", nil, "override a scenario value: --set params.reads=lease (repeatable)")
 	flags.StringArrayVar(&f.vary, "vary", nil, "a store: compare the values of a key, as in --vary params.acks=1,2 (repeatable)")
-	flags.StringArrayVar(&f.goals, "goal", nil, "a store: name the first deployment that meets this `goal`, in quotes: 'availability>99.99%', 'downtime_per_year<5m', "+
+	flags.StringArrayVar(&f.goals, "goal", nil, "a store: name the first deployment that meets this `goal`, in quotes: 'availability_by_time>99.99%', 'downtime_per_year<5m', "+
 		"'rto<2s', 'rpo<1s', 'east.put<40ms', 'get<5ms', 'lost_writes<=0', 'stale_reads<1%', survives=site or survives=given (repeatable)")
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "print every case and finding, and the method")
 	flags.StringVarP(&f.out, "out", "o", "", "directory for the results (default out/SCENARIO-stress)")

@@ -61,6 +61,7 @@ The exit code is that of the row without faults.`,
 			if err = errors.Join(f.validate(cmd), err); err != nil {
 				return cli.Usage(cmd, err)
 			}
+			c.SayStarters(args...)
 			return c.Interruptible(func() error { return c.tabulate(r, f) })
 		},
 	}

@@ -50,7 +50,7 @@ func Sweep(c *scenario.Catalog, r Request) (w *sweep.Sweep, forStress []string, 
 	if err != nil {
 		return nil, nil, err
 	}
-	name := scenario.NameOf(strings.Join(prose.Strings(entries, entry.name), "-") + ".yaml")
+	name := scenario.NameOfFile(strings.Join(prose.Strings(entries, entry.name), "-") + ".yaml")
 	w, err = open(c, name+".yaml", text, options)
 	if err != nil {
 		return nil, nil, err

@@ -49,6 +49,9 @@ func (t *Test) needsSweep(text string) bool {
 		return false
 	}
 	q, _, isKnown := metrics.Resolve(g.Metric)
+	if isKnown && q.IsIn(metrics.InSweep) && !q.IsIn(metrics.InStress) {
+		return t.mayMeasure(q.MetricAt(""))
+	}
 	return !isKnown && t.mayMeasure(g.Metric) || q.FollowsFromUnavailability() && t.lacksRates()
 }
 
