@@ -16,7 +16,7 @@ type Brief struct {
 	Choices []string `json:"choices,omitempty"` // see [scenario.Scenario.Choices]
 	Answer  string   `json:"answer,omitempty"`  // the main conclusion; "" if no one sentence has it
 	Caveats []string `json:"caveats,omitempty"` // the findings that change how the table must be read
-	Legend []string `json:"legend,omitempty"` // the lines below the table
+	Legend  []string `json:"legend,omitempty"`  // the lines below the table
 }
 
 // brief selects from the findings. comparison is nil unless the sweep is one.

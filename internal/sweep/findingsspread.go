@@ -13,7 +13,9 @@ import (
 // SpreadText formats the range of runs that fall into distinct groups, for a cell of a table.
 func SpreadText(s runs.Spread, unit document.Unit) string {
 	const digits = 3
-	end := func(value float64) string { return unit.Number(new(readable.Round(value*unit.Scale, digits) / unit.Scale)) }
+	end := func(value float64) string {
+		return unit.Number(new(readable.Round(value*unit.Scale, digits) / unit.Scale))
+	}
 	return "runs " + end(s.Low) + ".." + end(s.High)
 }
 
@@ -36,7 +38,9 @@ func (t *telling) groups() []string {
 			at = p
 		}
 	}
-	ofRun := func(value float64) string { return t.Value(runs.Estimate{Value: value, Low: math.NaN(), High: math.NaN()}) }
+	ofRun := func(value float64) string {
+		return t.Value(runs.Estimate{Value: value, Low: math.NaN(), High: math.NaN()})
+	}
 	text := "the runs fall into distinct groups, from " + ofRun(widest.Low) + " to " + ofRun(widest.High)
 	if settings := t.settings(at, -1); settings != "" {
 		text += " with " + settings

@@ -89,14 +89,31 @@ func (s *Sweep) faultsRecur() bool {
 	return !slices.ContainsFunc(s.levelPoints(), lacksRates)
 }
 
+// unambiguous returns a goal as the output names it. The names availability and downtime have two meanings each.
+func (w *Swept) unambiguous(g sweptGoal) goal.Goal {
+	shown := g.Goal
+	switch {
+	case w.Table.Measures[g.metric].Name == meter.AvailabilityName:
+		shown.Metric = metrics.ByOperationsID
+	case w.isPerFailure(g):
+		shown.Metric = metrics.PerFailureID
+	case g.isYearly():
+		shown.Metric = metrics.YearlyDowntimeID
+	}
+	return shown
+}
+
 // subject returns the words for the quantity of a goal at a point.
 func (w *Swept) subject(g sweptGoal, point int) string {
 	words := g.Metric
 	if g.quantity.Words != "" {
 		words = g.quantity.Words
 	}
-	if w.Table.Measures[g.metric].Name == meter.AvailabilityName {
+	switch w.Table.Measures[g.metric].Name {
+	case meter.AvailabilityName:
 		words = metrics.ByOperations
+	case result.ByTimeName:
+		words = result.ByTimeName
 	}
 	if w.isMean(g) {
 		words = goal.MeanOf(words)
@@ -145,13 +162,11 @@ func (w *Swept) isCalm(point int) bool {
 	return w.Sweep.factsAt(point)&(metrics.HasFaults|metrics.MayBeDown) == 0
 }
 
-// otherMeanings returns a sentence for each goal whose name has two meanings. point is the one that the answer names.
+// otherMeanings returns a sentence for each goal that could be taken for another. point is the one that the answer names.
 func (w *Swept) otherMeanings(point int) (sentences []string) {
 	for _, g := range w.goals {
 		var text string
 		switch name := w.Table.Measures[g.metric].Name; {
-		case name == meter.AvailabilityName:
-			text = "Here availability is the share of operations that succeeded."
 		case name == result.ByTimeName:
 			text = w.shareOfOperations(point)
 		case w.isPerFailure(g) && g.quantity.ID != metrics.PerFailureID:
@@ -167,8 +182,9 @@ func (w *Swept) otherMeanings(point int) (sentences []string) {
 // shareOfOperations returns a sentence with the availability that the clients of a point saw, or "" if it has none.
 func (w *Swept) shareOfOperations(point int) string {
 	for _, metric := range w.measured([]string{meter.AvailabilityName}) {
-		if t := w.telling(metric); slices.Contains(t.points, point) {
-			return "Here availability is by time; " + t.value(t.means[point]) + " of operations succeeded."
+		hasGoal := slices.ContainsFunc(w.goals, func(g sweptGoal) bool { return g.metric == metric }) // its line has the value
+		if t := w.telling(metric); slices.Contains(t.points, point) && !hasGoal {
+			return "Availability by operations is " + t.value(t.means[point]) + "."
 		}
 	}
 	return ""

@@ -68,11 +68,11 @@ func (w *Swept) checkGoals() error {
 	}
 	var written []goal.Goal
 	for _, named := range goals {
-		written = append(written, named.Goal)
 		g, err := w.resolve(named)
 		if err != nil {
 			return fmt.Errorf("experiments: %w", err)
 		}
+		written = append(written, w.unambiguous(g))
 		w.goals = append(w.goals, g)
 		proposals, err := w.proposalsOf(g)
 		if err != nil {

@@ -492,3 +492,26 @@ seeds: 20
 		require.True(t, 0 < waited && waited < 20)
 	}
 }
+
+func TestEditOfAPlotKeepsTheFinishedRuns(t *testing.T) {
+	const text = "protocol: raft\nnodes: 3\nduration: 1s\nclients: 1\nseeds: 2\nvary: {network.loss: [0%, 1%]}\n"
+	resumed := func(dir, yaml string) (runs int, err error) {
+		o := batch.Options{Progress: func(p batch.Progress) { runs = p.Resumed }}
+		_, err = batch.Run(context.Background(), dir, sweepOf(t, yaml, Options{}).Task(), o)
+		return runs, err
+	}
+	dir := t.TempDir()
+	_, err := resumed(dir, text+"plot: [{y: latency_p50}]\n")
+	require.NoError(t, err)
+	for _, plot := range []string{"plot: [{y: latency_p99, log: y}]\n", "plot:\n  - {y: latency_p50}\n  - {y: error_rate}\n", ""} {
+		n, err := resumed(dir, text+plot)
+		require.NoError(t, err, plot)
+		require.Equal(t, 2*2, n, plot)
+	}
+
+	// The finished runs have not measured the clocks, and other settings give other runs.
+	for _, other := range []string{text + "plot: [{y: max_clock_skew}]\n", text + "network: wan\nplot: [{y: latency_p50}]\n"} {
+		_, err = resumed(dir, other)
+		require.ErrorAs(t, err, new(*batch.MismatchError), other)
+	}
+}

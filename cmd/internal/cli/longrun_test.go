@@ -122,3 +122,20 @@ func TestLongBatchSaysSoOnce(t *testing.T) {
 	}
 	require.Equal(t, "quorum: at this pace the remaining runs need about "+RoughDuration(10*time.Minute)+"\n", out.String())
 }
+
+func TestShorterCommandAsksTheSameQuestion(t *testing.T) {
+	wide := []string{"network=wan", "duration=10m"}
+	advice := func(seeds string, share float64, sets ...string) string {
+		m := paced(t, "raft", sweep.Options{Seeds: seeds, Set: append(sets, wide...)})
+		return m.Question.shortened(m.plan, share)
+	}
+	require.Regexp(t, `duration=10m --seeds 5 `, advice("20", 0.25))
+	require.Regexp(t, `duration=5m --seeds 2 `, advice("20", 0.05))
+	require.Regexp(t, `duration=10m --seeds 2 `, advice("20", 0.0005), "3 s would cut the warm-up")
+
+	require.Contains(t, advice("", 0.5), "duration=5m")
+	require.Empty(t, advice("", 0.005))
+	require.Empty(t, advice("", 0.5, "warm-up=4m"))
+	require.Empty(t, advice("", 0.5, "faults[]={kind: crash, node: 0, at: 4m, for: 2m}"), "the node would never restart")
+	require.Contains(t, advice("", 0.5, "faults[]={kind: crash, node: 0, at: 1m, for: 2m}"), "duration=5m")
+}
