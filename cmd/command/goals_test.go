@@ -152,7 +152,7 @@ func TestNoNumberOfRegionsReachesFourNines(t *testing.T) {
 
 	code, out, _ = lightcone(t, "availability", "--verbose", regions, "--target", "99.99%")
 	require.Equal(t, exitFailed, code)
-	require.True(t, strings.HasPrefix(out, "The goal availability>=99.99% is missed: availability by time is 99.98999998 %; part1 alone"), out)
+	require.True(t, strings.HasPrefix(out, "The goal availability_by_time>=99.99% is missed: availability by time is 99.98999998 %; part1 alone"), out)
 
 	code, out, _ = lightcone(t, "availability", "--verbose", regions, "--target", "99.99%", "--vary", "count=1,3,20")
 	require.Equal(t, exitFailed, code)

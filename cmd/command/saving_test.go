@@ -50,7 +50,7 @@ func TestSweepCoversTheDataFilesOfEveryPoint(t *testing.T) {
 	require.Regexp(t, `\n +b.csv +60 %`, exits(t, exitPass, "sweep logs.yaml"))
 	const edited = "node,down,up\n1,1s,4s\n"
 	putFile(t, "b.csv", edited)
-	exits(t, exitUsage, "sweep logs.yaml")
+	exits(t, exitUsage, "sweep logs.yaml -o out/logs")
 
 	exits(t, exitPass, "show logs.yaml -o copy")
 	require.Equal(t, edited, contents(t, "copy")["b.csv"])
@@ -161,7 +161,7 @@ func TestResumedSweepLeavesOtherResults(t *testing.T) {
 	exits(t, exitPass, "plan small.yaml --seeds 1 --metric rounds -o p")
 	exits(t, exitUsage, "run p --shard 0/1 --full")
 	exits(t, exitPass, "run p --shard 0/1")
-	exits(t, exitPass, "merge p")
+	exits(t, exitPass, "merge p -o out/small")
 	merged := contents(t, "out/small")
 	exits(t, exitUsage, "sweep small.yaml --seeds 2")
 	require.Equal(t, merged, contents(t, "out/small"))

@@ -110,7 +110,7 @@ func TestSweep(t *testing.T) {
 
 	// A different sweep replaces the results only on request.
 	before := contents(t, "out/swept")
-	code, out, errs = lightcone(t, "sweep", "swept.yaml", "--seeds", "3")
+	code, out, errs = lightcone(t, "sweep", "swept.yaml", "--seeds", "3", "--out", "out/swept")
 	require.Equal(t, exitUsage, code)
 	require.Empty(t, out)
 	require.Contains(t, errs, "out/swept holds the runs of a different sweep and was left unchanged; what differs:\n")
@@ -127,7 +127,7 @@ func TestSweepSaysHowACopyDiffersFromTheBuiltInStudy(t *testing.T) {
 	require.Equal(t, exitPass, code, errs)
 	require.NoError(t, os.WriteFile("mine.yaml", []byte(text), 0o644))
 	sweepBriefly := func(name string) (code int, out, errs string) {
-		return lightcone(t, "sweep", name, "--seeds", "2", "--set", "duration=20s")
+		return lightcone(t, "sweep", name, "--seeds", "2", "--set", "duration=20s", "--out", "out/write-quorum")
 	}
 	_, _, errs = sweepBriefly("write-quorum")
 	require.FileExists(t, "out/write-quorum/manifest.json", errs)
@@ -387,7 +387,7 @@ func TestSweepBesideAnother(t *testing.T) {
 	_, err = batch.Run(t.Context(), "out/swept.partial", task, batch.Options{})
 	require.NoError(t, err)
 	before := contents(t, "out/swept.partial")
-	code, _, errs := lightcone(t, "sweep", "swept.yaml", "--seeds", "7")
+	code, _, errs := lightcone(t, "sweep", "swept.yaml", "--seeds", "7", "--out", "out/swept")
 	require.Equal(t, exitUsage, code)
 	require.Contains(t, errs, "out/swept.partial/journal holds the runs of a different sweep and was left unchanged; what differs:\n")
 	require.Contains(t, errs, "  there:  seeds 1..20\n  wanted: seeds 1..7\n")
@@ -430,7 +430,7 @@ func TestSweepBegunAnew(t *testing.T) {
 	}
 
 	before := interrupted(sweep.Options{Seeds: "7"})
-	code, _, errs = lightcone(t, "sweep", "swept.yaml")
+	code, _, errs = lightcone(t, "sweep", "swept.yaml", "--out", "out/swept")
 	require.Equal(t, exitUsage, code)
 	require.Contains(t, errs, "lightcone: out/swept.partial is an interrupted sweep: finish it, start over with --fresh, or choose another --out\n")
 	require.Equal(t, before, contents(t, "out/swept.partial"))

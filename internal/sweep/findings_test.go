@@ -75,7 +75,8 @@ func TestFindings(t *testing.T) {
 	const interval = ` \(95 % confidence interval [\d.]+ to [\d.]+\)`
 	told(t, sampled(shareServed, 30, 0.01, nil, 0.9), `Availability is (89|90)\.\d %`+interval+`\.`)
 	told(t, sampled(shareServed, 30, 0.001, []runs.Factor{ofNumbers(loss, 0, 0.1, 0.2)}, 0.999, 0.98, 0.95),
-		`Availability falls from 99\.\d+ % to (94|95)\.\d+ % as network\.loss goes from 0 to 0\.2, a change of 4\.\d+ percentage points`+interval+`\.`)
+		`Availability falls from 99\.\d+ % to (94|95)\.\d+ % as network\.loss goes from 0 to 0\.2, a change of 4\.\d+ percentage points`+interval+
+			`, which multiplies the share of failures by about [45]\d\.`)
 	told(t, sampled(latency, 30, 0.1, []runs.Factor{ofNumbers("nodes", 9, 3)}, 30, 10),
 		`Latency \(median\) rises from (9|10)\.\d+ ms to (29|30)\.\d+ ms as nodes goes from 3 to 9, by a factor of (2\.9|3\.0)\d*`+interval+`\.`)
 	told(t, sampled(won, 30, 0, []runs.Factor{ofNumbers("nodes", 3, 5)}, 1, 1), `Elections won are 1 at both nodes=3 and nodes=5\.`)

@@ -37,7 +37,7 @@ func OfTraffic(t *trace.Trace) Answer {
 			} else if to := receiverOf(e, t.Events[handling:]); to != sim.Nobody {
 				action = "send to " + to.String()
 			}
-			stamp := strings.TrimSuffix(e.Value.Text, "@"+e.Node.String()) // the row has the node of a Lamport timestamp
+			stamp := strings.TrimSuffix(stampOf(e), "@"+e.Node.String()) // the row has the node of a Lamport timestamp
 			at := time.Duration(readable.Round(float64(e.Time), timeDigits))
 			a.Rows = append(a.Rows, []string{at.String(), e.Node.String(), action, stamp})
 		}
@@ -48,12 +48,21 @@ func OfTraffic(t *trace.Trace) Answer {
 	return a
 }
 
+// stampOf returns the timestamp in a note, as a message has it. A trace puts the name of the type around a vector.
+func stampOf(note *trace.Event) string {
+	_, typeName, _ := strings.Cut(note.Value.Type, ".")
+	if inner, isWrapped := strings.CutPrefix(note.Value.Text, typeName+"("); isWrapped {
+		return strings.TrimSuffix(inner, ")")
+	}
+	return note.Value.Text
+}
+
 // receiverOf returns the node to which the event of a note sent its timestamp, or sim.Nobody. The message may leave later than the
 // note, after a write to the disk, but not after a restart, which can repeat a timestamp.
 func receiverOf(note *trace.Event, records []trace.Event) sim.NodeID {
 	for i := range records {
 		switch e := &records[i]; {
-		case e.Kind == sim.Send && e.From == note.Node && e.Value.Text == note.Value.Text:
+		case e.Kind == sim.Send && e.From == note.Node && e.Value.Text == stampOf(note):
 			return e.To
 		case e.Kind == sim.Recovered && e.Node == note.Node:
 			return sim.Nobody
