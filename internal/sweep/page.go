@@ -34,8 +34,8 @@ func (w *Swept) document(figures []illustration, notes []caveats.Note) *report.D
 	}
 	plots := report.Section{Heading: "Plots"}
 	for i, f := range figures {
-		if i == 0 {
-			opening.Figures = []report.Figure{f.Figure}
+		if i == 0 || f.Name == waitsFigureName { // the outages alone do not show what clients suffer
+			opening.Figures = append(opening.Figures, f.Figure)
 		} else {
 			plots.Figures = append(plots.Figures, f.Figure)
 		}

@@ -12,6 +12,8 @@ import (
 	"lightcone/sim"
 )
 
+const waitsFigureName = "latency-over-time"
+
 // plottedPeriods is the number of dots that fit side by side in a panel.
 const plottedPeriods = 80
 
@@ -22,8 +24,11 @@ func (w *Swept) waitsFigure() (f Figure, ok bool) {
 	}
 	window := w.waitsWindow()
 	plot := &figure.Figure{Title: "Latency around the fault", Shared: true}
+	latency := w.latencyAxis(window)
 	for p := range w.waits {
-		plot.Panels = append(plot.Panels, w.waitsPanel(p, window))
+		panel := w.waitsPanel(p, window)
+		panel.Y = latency
+		plot.Panels = append(plot.Panels, panel)
 	}
 	const maxStacked = 3
 	plot.Columns = 1
@@ -31,7 +36,7 @@ func (w *Swept) waitsFigure() (f Figure, ok bool) {
 		plot.Columns = 2
 	}
 	// Low panels keep all cases on one screen.
-	const margins, perRow = 4.0, 3.2 // in centimeters
+	const margins, perRow = 4.0, 3.5 // in centimeters
 	rows := (len(plot.Panels) + plot.Columns - 1) / plot.Columns
 	plot.Height = margins + perRow*float64(rows)
 	plot.Caption = fmt.Sprintf("Seed %d of each. A dot is the slowest operation that began in a period of %s.",
@@ -39,7 +44,7 @@ func (w *Swept) waitsFigure() (f Figure, ok bool) {
 	if faults, _ := w.caseFaults(); faults != "" {
 		plot.Caption += " Faults: " + faults + "."
 	}
-	return Figure{Name: "latency-over-time", Figure: plot}, true
+	return Figure{Name: waitsFigureName, Figure: plot}, true
 }
 
 // waitsWindow returns the part of the runs from before the first fault until the clients of all cases have recovered.
@@ -55,6 +60,35 @@ func (w *Swept) waitsWindow() zoom.Span {
 	return zoom.Around(run, []zoom.Span{harm})[0]
 }
 
+// plotted returns the length of a wait in milliseconds, raised so that a logarithmic axis can show it.
+func (w wait) plotted() float64 { return max(millisecondsPerSecond*w.length(), 0.001) }
+
+// latencyAxis returns an axis for the waits of all cases within a window. It spans whole powers of ten, and labels each, since a
+// low panel would otherwise get only one label.
+func (w *Swept) latencyAxis(window zoom.Span) chart.Axis {
+	axis := chart.Axis{Label: "latency (ms)", Log: true}
+	var lengths []float64
+	for _, r := range w.waits {
+		for _, one := range slices.Concat(r.Succeeded, r.Failed) {
+			if due := timeAt(one.due()); window.From <= due && due < window.To {
+				lengths = append(lengths, one.plotted())
+			}
+		}
+	}
+	if len(lengths) == 0 {
+		return axis
+	}
+	const headroom = 1.5 // for the dots at the top
+	lowest := int(math.Floor(math.Log10(slices.Min(lengths))))
+	highest := int(math.Ceil(math.Log10(slices.Max(lengths))))
+	axis.Min = math.Pow10(lowest)
+	axis.Max = headroom * math.Pow10(highest)
+	for power := lowest; power <= highest; power++ {
+		axis.Ticks = append(axis.Ticks, chart.Tick{At: math.Pow10(power), Label: chart.Number(math.Pow10(power))})
+	}
+	return axis
+}
+
 // waitsPanel plots the waits of one case within a window, with a line for each of its first faults.
 func (w *Swept) waitsPanel(point int, window zoom.Span) chart.Panel {
 	r := w.waits[point]
@@ -64,7 +98,6 @@ func (w *Swept) waitsPanel(point int, window zoom.Span) chart.Panel {
 	panel := chart.Panel{
 		Title: w.caseName(point),
 		X:     chart.Axis{Label: unit.Label("time"), Min: unit.Scale * from, Max: unit.Scale * to},
-		Y:     chart.Axis{Label: "latency (ms)", Log: true},
 	}
 	isOutside := func(at float64) bool { return at < from || at >= to }
 	marks := slices.DeleteFunc(slices.Clone(r.Marks), func(m faultMark) bool { return isOutside(m.At) })
@@ -73,11 +106,10 @@ func (w *Swept) waitsPanel(point int, window zoom.Span) chart.Panel {
 	}
 	period := func(at float64) int { return int(math.Floor(plottedPeriods * (at - from) / (to - from))) }
 	addDots := func(name string, waits []wait) {
-		const lowest = 0.001 // a logarithmic axis cannot show 0
 		dots := chart.Dots{Name: name}
 		for _, one := range longestOfEach(waits, period) {
 			if !isOutside(one.due()) {
-				dots.Data = append(dots.Data, chart.XY{X: unit.Scale * one.due(), Y: max(millisecondsPerSecond*one.length(), lowest)})
+				dots.Data = append(dots.Data, chart.XY{X: unit.Scale * one.due(), Y: one.plotted()})
 			}
 		}
 		if len(dots.Data) > 0 {

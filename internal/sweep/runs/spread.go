@@ -31,16 +31,28 @@ func (t *Table) Spread(point, metric int) *Spread {
 	if kind == measure.KindCount || t.Random(point) && kind != measure.KindPercentile {
 		return nil
 	}
-	rows := slices.DeleteFunc(slices.Clone(t.At(point)), func(r Row) bool { return math.IsNaN(r.Values[metric]) })
-	isBound := func(r Row) bool { return r.Above != nil && r.Above[metric] || math.IsInf(r.Values[metric], 0) }
-	if len(rows) < 2 || slices.ContainsFunc(rows, isBound) {
+	var rows []*Row
+	at := t.At(point)
+	for i := range at {
+		r := &at[i]
+		if r.Above != nil && r.Above[metric] || math.IsInf(r.Values[metric], 0) { // a bound could belong to any group
+			return nil
+		}
+		if !math.IsNaN(r.Values[metric]) {
+			rows = append(rows, r)
+		}
+	}
+	if len(rows) < 2 {
 		return nil
 	}
-	slices.SortStableFunc(rows, func(a, b Row) int { return cmp.Compare(a.Values[metric], b.Values[metric]) })
+	slices.SortFunc(rows, func(a, b *Row) int {
+		return cmp.Or(cmp.Compare(a.Values[metric], b.Values[metric]), cmp.Compare(a.Seed, b.Seed))
+	})
 	n := float64(len(rows))
 	all := Spread{Low: rows[0].Values[metric], High: rows[len(rows)-1].Values[metric]}
 	for i := 1; i < len(rows); i++ {
-		below, above := &rows[i-1], &rows[i]
+		below := rows[i-1]
+		above := rows[i]
 		gap := above.Values[metric] - below.Values[metric]
 		scale := max(math.Abs(above.Values[metric]), math.Abs(below.Values[metric]))
 		if kind.IsShare() {
