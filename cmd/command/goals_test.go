@@ -80,7 +80,7 @@ func TestGoalsOfSweeps(t *testing.T) {
 		{"no event", "sweep raft --duration 2s --seeds 6 --goal operations_failed<=0", exitPass, "is met"},
 		{"at a site", "sweep raft --sites east=2,west=1 --rtt 40ms --duration 3s --seeds 6 --vary rtt=80ms,10ms --goal west.write_latency_p50<60ms",
 			exitPass, "is rtt=10ms"},
-		{"by operations", "sweep raft --duration 3s --seeds 6 --goal availability>90%", exitPass, "share of operations"},
+		{"by operations", "sweep raft --duration 3s --seeds 6 --goal availability>90%", exitPass, "availability_by_operations>90% is met"},
 		{"by time", "compare raft primary-backup --crash leader --duration 6s --seeds 6 --goal availability>80%",
 			exitPass, "availability_by_time>80% is protocol=raft"},
 		{"faults that never came", "sweep raft --duration 2s --seeds 6 --goal availability>99.99% " +

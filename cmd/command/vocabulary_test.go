@@ -47,6 +47,8 @@ func TestEveryNameHasOneMeaningInAllCommands(t *testing.T) {
 		metrics.UnavailabilityID: {"<3%", "<0.1%"},
 		metrics.NinesID:          {">1.5", ">3"},
 		metrics.YearlyDowntimeID: {"<260h", "<9h"},
+		metrics.ByOperationsID:   {">97%", ">99.99%"},
+		metrics.PerFailureID:     {"<30s", ""},
 		metrics.LongestID:        {"<30s", "<50ms"},
 		metrics.RecoveryPointID:  {"<1s", ""},
 		metrics.WritesLostID:     {"<=0", ""},
@@ -71,6 +73,9 @@ func TestEveryNameHasOneMeaningInAllCommands(t *testing.T) {
 						code, _, errs := lightcone(t, append(strings.Fields(line), "--goal", name+b.met)...)
 						assert.Equal(t, exitUsage, code, name)
 						assert.Contains(t, strings.Join(strings.Fields(errs), " "), q.Elsewhere())
+						continue
+					}
+					if q.ID == metrics.PerFailureID { // Raft lacks it; see TestGoalNamesWithOneMeaning
 						continue
 					}
 					goals = append(goals, name+b.met)
@@ -114,7 +119,7 @@ func TestGoalIsMetOnlyIfTheRunsCouldMissIt(t *testing.T) {
 		{"recurring faults", recurring, "downtime<5m", goal.Missed, "h a year"},
 		{"per year", recurring, "downtime_per_year<5m", goal.Missed, "h a year"},
 		{"by time", "sweep raft --loss 30% --crash leader --duration 30s --seeds 10", "availability>50%", goal.Met,
-			`by time; 7\d(\.\d)? % of operations succeeded`},
+			`by time is .* Availability by operations is 7\d(\.\d)? %`},
 		{"aliases of metrics that are not listed", "sweep raft --sites eu-1=2,b=1 --rtt 20ms --crash 2 --metric operations" + brief,
 			"eu-1.put<1s rto<30s rpo<1s lost_writes<=0", goal.Met, "median write latency from eu-1"},
 		{"rpo and rto", "stress raft --sites a=1,b=1,c=1 --rtt 20ms", "rpo<1s rto<30s", goal.Met, "per failure"},
