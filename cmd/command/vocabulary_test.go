@@ -47,7 +47,7 @@ func TestEveryNameHasOneMeaningInAllCommands(t *testing.T) {
 		metrics.UnavailabilityID: {"<3%", "<0.1%"},
 		metrics.NinesID:          {">1.5", ">3"},
 		metrics.YearlyDowntimeID: {"<260h", "<9h"},
-		metrics.ByOperationsID:   {">97%", ">99.99%"},
+		metrics.ByOperationsID:   {">90%", ">99.99%"},
 		metrics.PerFailureID:     {"<30s", ""},
 		metrics.LongestID:        {"<30s", "<50ms"},
 		metrics.RecoveryPointID:  {"<1s", ""},
