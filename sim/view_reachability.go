@@ -28,6 +28,9 @@ func (v View) Delivers(from, to NodeID) bool {
 	if from == to || v.w.allLinksDeliver() {
 		return true
 	}
+	if v.w.assumesLink != nil && v.w.assumesLink(from, to) {
+		return true
+	}
 	for i := range v.w.faults.conditions {
 		if v.w.faults.conditions[i].dropsAll(from, to) {
 			return false
@@ -48,6 +51,15 @@ type Silencer interface{ Silences(to NodeID) bool }
 func (v View) Linked(a, b NodeID) bool {
 	v.w.checks.accessed.Faults = true
 	return v.w.allLinksDeliver() || v.Delivers(a, b) && v.Delivers(b, a)
+}
+
+// AssumingLinks returns a view in which the selected links deliver, whatever the faults. It answers what a node could do
+// without a partition. It does not change the run, and is valid only until the next step.
+func (v View) AssumingLinks(selects func(from, to NodeID) bool) View {
+	v.w.checks.accessed.Faults = true // the copy's own record is dropped
+	w := *v.w
+	w.assumesLink = selects
+	return View{&w}
 }
 
 // allLinksDeliver reports whether no fault is active that [View.Delivers] has to examine, as in most steps of most runs.

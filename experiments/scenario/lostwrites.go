@@ -37,12 +37,11 @@ func (p *Plan) measuredInstance() declare.Instance {
 	return in
 }
 
-// goneServers returns the servers that are down at the end of a run, and whose data the clients will never see. A crash keeps
-// the disk, so a crash without a repair counts only if the store goes on without that server.
+// goneServers returns the servers that are down at the end of a run, and that no fault or repair would ever bring back with
+// their data.
 func (p *Plan) goneServers(end sim.View) (gone []sim.NodeID) {
-	goesOn := p.Instance.Serving != nil && p.Instance.Serving(end)
 	// The error is nil, since these faults are among those that the run has drawn.
-	permanent, _ := p.Scenario.permanentFaults(goesOn).Draw(p.Seed)
+	permanent, _ := p.Scenario.permanentFaults().Draw(p.Seed)
 	for _, down := range p.hits.Plan(permanent).Intervals(p.Scenario.NodeCount(), sim.Never) {
 		if down.To == sim.Never && !end.Up(down.Node) {
 			gone = append(gone, down.Node)
@@ -51,16 +50,16 @@ func (p *Plan) goneServers(end sim.View) (gone []sim.NodeID) {
 	return gone
 }
 
-// permanentFaults returns the faults that take a server's data for good. withCrashes adds all others that have no end of their
-// own, which includes the faults of the kind recover.
-func (s *Scenario) permanentFaults(withCrashes bool) *fault.Agenda {
+// permanentFaults returns the faults that destroy a server's data, and those that have no end of their own. The latter include
+// the faults of the kind recover, and traces, which say for each outage whether it ends.
+func (s *Scenario) permanentFaults() *fault.Agenda {
 	agenda := s.agenda()
 	agenda.Laws = nil // failed domains are repaired
 	faults := slices.Clone(s.Faults)
 	for i, f := range faults {
 		takesData := f.Kind == "stop" || f.Kind == "disk-lost"
-		isEndless := f.For == nil && f.Down == nil && f.Trace == ""
-		if !takesData && !(withCrashes && isEndless) {
+		isEndless := f.For == nil && f.Down == nil
+		if !takesData && !isEndless {
 			// A heal restarts no server. It holds the fault's place, so that the others keep their random streams.
 			faults[i] = Fault{Kind: "heal", At: new(document.Duration)}
 		}
@@ -86,6 +85,9 @@ func (o *Outcome) inferLoss(run notes.Run, linearizable bool) []caveats.Note {
 	} else if isCutShort && !hasIntactServerDown(run.End, p.Scenario.NodeCount()) {
 		replicas = loggedStates(run.End, p.Scenario.NodeCount())
 	}
+	if len(replicas) == 0 && len(run.Faults) > 0 {
+		replicas = p.remainingStates(run.End)
+	}
 	if lost := notes.MissingWrites(o.History, replicas); lost > 0 {
 		o.withdrawCountOfLostWrites()
 		return []caveats.Note{notes.LostWrites(lost, isCutShort && linearizable)}
@@ -97,6 +99,33 @@ func (o *Outcome) inferLoss(run notes.Run, linearizable bool) []caveats.Note {
 			More(": the store has no metric for them, and does not promise linearizability")}
 	}
 	return nil
+}
+
+// remainingStates returns all data that is left after some replicas have failed for good. It returns nil if none has, if a
+// replica that is down may return, or if the running ones do not tell what their logs hold.
+func (p *Plan) remainingStates(end sim.View) []check.Replica {
+	gone := p.goneServers(end)
+	if len(gone) == 0 {
+		return nil
+	}
+	isAnyRunning := false
+	for id := range sim.NodeID(p.Scenario.NodeCount()) {
+		isHelper := slices.ContainsFunc(p.Instance.Helpers, func(h declare.Helper) bool { return h.Node == int(id) })
+		switch {
+		case isHelper || slices.Contains(gone, id):
+		case end.Up(id):
+			isAnyRunning = true
+		default:
+			return nil
+		}
+	}
+	switch {
+	case !isAnyRunning:
+		return []check.Replica{{}} // no data is left
+	case p.Instance.Covers != nil && !p.Instance.Stale: // its replicas have neither a log to apply nor hints to pass on
+		return p.finalStates(end)
+	}
+	return loggedStates(end, p.Scenario.NodeCount())
 }
 
 // withdrawCountOfLostWrites removes a store's count of 0, which the replicas' final states have refuted.

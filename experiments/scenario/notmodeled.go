@@ -1,17 +1,13 @@
 package scenario
 
 import (
-	"math"
 	"slices"
 
-	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/notes"
 	"lightcone/internal/analysis/caveats"
-	"lightcone/internal/analysis/metrics"
 	"lightcone/internal/analysis/runlog"
 	"lightcone/internal/analysis/unmodeled"
 	"lightcone/internal/input/document"
-	"lightcone/protocols/declare"
 )
 
 func (c *checker) notModeled() {
@@ -49,22 +45,6 @@ func (p *Plan) watchGaps(log *runlog.Log) gapSource {
 	s := p.Scenario
 	setup := unmodeled.NewSetup(s.Declaration(), s.Params, p.Instance, s.Layout())
 	return gapSource{unmodeled.NewWatch(log, setup, s.NotModeled, s.Decides)}
-}
-
-// withholdUnmodeled removes the figures that would describe another system than the real one, as stress does.
-func (o *Outcome) withholdUnmodeled() {
-	leftModel := caveats.Has(o.caveats, caveats.NotModeled)
-	mayHaveLost := caveats.Has(o.caveats, caveats.Unsynced)
-	for i, m := range o.Measures {
-		kind := metrics.NatureOf(m.Name).Kind
-		switch {
-		case mayHaveLost && !leftModel && m.Name == declare.WritesLost && m.Value > 0: // the real system loses these too
-			o.Measures[i].Above = true
-		case leftModel && kind != "", mayHaveLost && kind == metrics.Damage:
-			nan := math.NaN()
-			o.Measures[i] = result.Measure{Name: m.Name, Unit: m.Unit, Kind: m.Kind, Value: nan, Low: nan, High: nan, Expected: nan}
-		}
-	}
 }
 
 // skipsSyncs reports whether the real system acknowledges a write without waiting for its disk. A fault of a disk needs the

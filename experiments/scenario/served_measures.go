@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"fmt"
 
 	"lightcone/experiments/result"
@@ -83,8 +84,8 @@ func (o *Outcome) report(t *tracker, stats Books, x Execution) error {
 			o.Measures = append(o.Measures, m)
 		}
 	}
-	if t.covered != nil {
-		m := t.covered.Mean(result.ByOperationName, "of the time", o.Result.Now)
+	if covered := cmp.Or(t.bySite, t).covered; covered != nil {
+		m := covered.Mean(result.ByOperationName, "of the time", o.Result.Now)
 		m.Note = t.note
 		o.Measures = append(o.Measures, m)
 	}

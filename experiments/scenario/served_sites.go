@@ -3,6 +3,7 @@ package scenario
 import (
 	"slices"
 
+	"lightcone/protocols/declare"
 	"lightcone/sim"
 )
 
@@ -35,35 +36,48 @@ func (p *Plan) confinedSites() (sites []confinedSite) {
 }
 
 // trackSites returns a tracker for which the service is also down while a confined site is not served, or nil if there is no
-// such site.
+// such site. Its share of the operations is the mean over the clients.
 func (p *Plan) trackSites() (*tracker, error) {
 	sites := p.confinedSites()
 	a := p.Scenario.availability()
-	if sites == nil || a.Works != "" { // a block diagram means just what it says
+	if sites == nil || a.Works != "" || p.Scenario.losesEveryRequest() { // a block diagram means just what it says
 		return nil, nil
 	}
-	t, err := p.track(a)
-	if err != nil {
-		return nil, err
-	}
-	demand, _ := p.Scenario.demand(&p.Instance) // track has reported any error
-	unserved := p.Instance.Covers(demand).Unserved
-	servesAnySite := t.Serving
-	t.Serving = func(v sim.View) bool {
-		isDown := func(site confinedSite) bool { return !site.isServed(v, unserved) && !site.isCutOff(v, t.Servers) }
-		return servesAnySite(v) && !slices.ContainsFunc(sites, isDown)
-	}
-	return t, nil
+	return p.track(a, sites)
 }
 
-// isServed reports whether the clients reach one of their servers at which every operation would succeed.
-func (site confinedSite) isServed(v sim.View, unserved func(sim.View, sim.NodeID) float64) bool {
-	return slices.ContainsFunc(site.servers, func(id sim.NodeID) bool {
-		return v.CanRespond(id) && site.reaches(v, id) && unserved(v, id) == 0
-	})
+// shareAtSites returns the share of all clients' operations that could succeed now, and whether that is all of them. best is the
+// share for a client that can use any server.
+func (t *tracker) shareAtSites(v sim.View, coverage declare.Coverage, best float64) (share float64, isServed bool) {
+	share = best
+	isServed = best == 1
+	for _, site := range t.sites {
+		own := min(best, site.share(v, coverage, t.Servers))
+		share -= float64((best - own) * float64(len(site.clients)) / float64(v.Nodes()-t.Servers))
+		isServed = isServed && own == 1
+	}
+	return share, isServed
 }
 
-// isCutOff reports whether the clients are cut off from all other sites. They then do not count, as in any other store.
+// share returns the share of the site's operations that its best server would serve. Being cut off from all other sites does
+// not count, as in any other store, so such a site gets the share that it would have without the cut.
+func (site confinedSite) share(v sim.View, coverage declare.Coverage, servers int) (best float64) {
+	if site.isCutOff(v, servers) {
+		v = v.AssumingLinks(func(from, to sim.NodeID) bool { return site.has(from) != site.has(to) })
+	}
+	for _, id := range site.servers {
+		if best < 1 && v.CanRespond(id) && site.reaches(v, id) {
+			best = max(best, 1-coverage.Unserved(v, id))
+		}
+	}
+	return best
+}
+
+func (site confinedSite) has(node sim.NodeID) bool {
+	return slices.Contains(site.servers, node) || slices.Contains(site.clients, node)
+}
+
+// isCutOff reports whether the clients are cut off from all other sites.
 func (site confinedSite) isCutOff(v sim.View, servers int) bool {
 	for id := range sim.NodeID(servers) {
 		if !slices.Contains(site.servers, id) && site.reaches(v, id) {

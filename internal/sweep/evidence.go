@@ -23,6 +23,7 @@ const linearizable = "linearizable" // the name of the promise, and of its check
 type evidence struct {
 	Linearizable bool     `json:"linearizable,omitempty"`  // the store promises it, and the run passed the check
 	Uncounted    bool     `json:"uncounted,omitempty"`     // the store may lose writes, and does not count them
+	MayHaveLost  bool     `json:"may_have_lost,omitempty"` // the run does not show that every acknowledged write has survived
 	ClocksDiffer bool     `json:"clocks_differ,omitempty"` // so a store without a primary can lose a write without a fault
 	Growing      []string `json:"growing,omitempty"`       // the counts of harm that a longer run would have raised
 
@@ -57,6 +58,7 @@ func evidenceOf(o *scenario.Outcome, notes []caveats.Note) evidence {
 	e := evidence{
 		Linearizable: isLinearizable(o),
 		Uncounted:    metrics.LeavesLossUncounted(in, o.Measures),
+		MayHaveLost:  !o.LosesNoWrite(),
 		ClocksDiffer: o.Plan.Config.Clock != nil && !in.MeasuresDamage,
 		Growing:      growingCounts(o, notes),
 		SiteOutage:   o.Outages().LongestAtASite(o.Plan.Scenario.Layout()).Seconds(),
@@ -196,7 +198,7 @@ func (s *Sweep) addDamageMetrics(o *scenario.Outcome) {
 		var m result.Measure
 		switch g.quantity.ID {
 		case metrics.StaleReadsID:
-			m = meter.StaleReads(o.History, sim.Time(o.Plan.Scenario.WarmUp))
+			m = o.StaleReads()
 		case metrics.WritesLostID:
 			m = declare.Count(declare.WritesLost, g.quantity.Unit, 0)
 			m.Value = inferredLoss(o)
@@ -214,11 +216,7 @@ func (s *Sweep) addDamageMetrics(o *scenario.Outcome) {
 
 // inferredLoss returns 0 if a run shows that no acknowledged write was lost, and otherwise NaN.
 func inferredLoss(o *scenario.Outcome) float64 {
-	notes := o.ClassifiedKinds()
-	// Only a working service shows what has survived. Under random faults, a run merely ends in one of many outages.
-	staysDown := caveats.Has(notes, caveats.Down) && !o.Plan.Scenario.FailsByChance()
-	countsNone := slices.ContainsFunc(o.Measures, func(m result.Measure) bool { return m.Name == declare.WritesLost && m.Value == 0 })
-	if countsNone || isLinearizable(o) && !staysDown && !caveats.Has(notes, caveats.LostWrites) {
+	if o.LosesNoWrite() {
 		return 0
 	}
 	return math.NaN()
@@ -255,6 +253,11 @@ func (w *Swept) areMany(point, n int) bool {
 // leavesLossUncounted reports whether the store of a point can lose a write without a trace in the results.
 func (w *Swept) leavesLossUncounted(point int) bool {
 	return w.runsWith(point, func(e evidence) bool { return e.Uncounted }) > 0
+}
+
+// withholdsLoss reports whether the runs of a point do not show that every write has survived.
+func (w *Swept) withholdsLoss(point int) bool {
+	return w.isDueToSetup(point, func(e evidence) bool { return e.MayHaveLost })
 }
 
 // isLinearizableAt reports whether the store of a point promises linearizability, and every run passed that check.

@@ -56,6 +56,7 @@ func (w *Swept) natureOf(g sweptGoal) metrics.Nature {
 
 func (w *Swept) aspectOf(g sweptGoal, point int) caveats.Aspect {
 	n := w.natureOf(g)
+	name := w.Table.Measures[g.metric].Name
 	kind := w.Table.Kind(g.metric)
 	isUpper := g.bounds[point].Upper
 	isSuccess := n.Form == metrics.GoodShare || n.Form == metrics.InNines
@@ -63,7 +64,9 @@ func (w *Swept) aspectOf(g sweptGoal, point int) caveats.Aspect {
 	case isSuccess && isUpper, (n.Form == metrics.Length || n.Kind == metrics.Damage) && !isUpper:
 		return caveats.Harm
 	case n.Kind == metrics.Damage:
-		return caveats.Data
+		return metrics.AspectOfDamage(name)
+	case name == metrics.ClockError || name == metrics.SyncedError:
+		return caveats.ClockError
 	case n.Kind == metrics.OutageTime || n.Kind == metrics.Survival:
 		return caveats.Service
 	case n.IsTail():
@@ -78,6 +81,9 @@ func (w *Swept) aspectOf(g sweptGoal, point int) caveats.Aspect {
 func (w *Swept) casesOf(g sweptGoal, c goal.Claim, point int, e runs.Estimate) []goal.Case {
 	n := w.natureOf(g)
 	all := goal.Case{Notes: slices.Concat(w.refusalAt(point, n.Kind), w.blindSpots(g, c, point, e), w.notesAt(point), w.runsWithoutVerdict(point))}
+	if c.Bound.Upper && e.Value == 0 {
+		all.Notes = append(all.Notes, w.unseenDamage(g, point)...)
+	}
 	if c.IsLength || c.IsMaximum && c.Bound.Upper {
 		all.Runs = w.valuesAt(point, g.metric)
 	}
@@ -105,6 +111,16 @@ func (w *Swept) refusalAt(point int, kind metrics.Kind) []caveats.Note {
 	}
 	instance, _ := at.Declaration().Build(at.Params, at.NodeCount()) // the point has run
 	return at.Decides.Refusal(kind, unmodeled.NewSetup(at.Declaration(), at.Params, instance, at.Layout()))
+}
+
+// unseenDamage returns the note for a goal on damage that no run of a point has done, or nil.
+func (w *Swept) unseenDamage(g sweptGoal, point int) []caveats.Note {
+	at, err := w.Sweep.cache.get(w.Sweep, point)
+	if err != nil || at.System() != nil {
+		return nil
+	}
+	instance, _ := at.Declaration().Build(at.Params, at.NodeCount()) // the point has run
+	return metrics.UnseenDamage(instance, w.Table.Measures[g.metric].Name)
 }
 
 // notesAt returns the notes on a point's scenario, and those of more runs than the timing of random faults explains.

@@ -148,6 +148,7 @@ func (w *Swept) proposalsOf(g sweptGoal) (proposals []goal.Proposal, err error) 
 			}
 		}
 		w.checkDamage(&f, g, p, x.Value)
+		w.checkFarOff(&f, g, p, x.Value)
 		if why := w.ourChoice(g, p, f.Judgment); why != "" {
 			f.Judgment = goal.Undecided
 			f.Why = why

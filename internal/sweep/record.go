@@ -7,6 +7,7 @@ import (
 
 	"lightcone/experiments/result"
 	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/analysis/unmodeled"
 	"lightcone/internal/input/document"
 	"lightcone/internal/release"
 	"lightcone/internal/stats/quorumloss"
@@ -64,7 +65,8 @@ type record struct {
 
 	Notes []caveats.Note `json:"notes,omitempty"` // Reserved with the classes; versions up to 0.8.0 wrote none
 
-	Evidence evidence `json:"evidence,omitzero"`
+	Limits   unmodeled.Limits `json:"limits,omitzero"`
+	Evidence evidence         `json:"evidence,omitzero"`
 
 	// Only the runs of a comparison have these.
 	Consistency []string  `json:"consistency,omitempty"` // the history checks that passed

@@ -36,15 +36,16 @@ func (s *Sweep) Results(r batch.Records) (*Swept, error) {
 	var histograms [][]runs.Histogram         // by row
 	var lengths []map[string]*measure.Lengths // by row
 	poolable := true                          // the first records had no histograms
-	for point, records := range r {
+	for point, texts := range r {
+		records, limits, err := parsePoint(texts)
+		if err != nil {
+			return nil, err
+		}
+		w.limits = append(w.limits, limits)
 		w.Table.Points = append(w.Table.Points, s.Point(point).Levels)
 		of := 0
 		risk := sync.OnceValue(func() quorumloss.Risk { return s.riskAt(point) })
-		for _, text := range records {
-			rec, err := parseRecord(text)
-			if err != nil {
-				return nil, err
-			}
+		for _, rec := range records {
 			w.row(point, rec, columns)
 			histograms = append(histograms, rec.Histograms)
 			lengths = append(lengths, rec.Lengths)

@@ -336,6 +336,7 @@ func (s *Sweep) record(point int, o *scenario.Outcome) ([]byte, error) {
 	r.Random = o.Plan.Scenario.FailsByChance()
 	r.Unrepeatable = o.Plan.Scenario.Unrepeatable() != ""
 	r.Spared = o.Spared()
+	r.Limits = o.Limits()
 	if r.Random && o.Served != nil {
 		r.Outages = new(o.OutagesSeen())
 	}

@@ -10,6 +10,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/analysis/goal"
+	"lightcone/internal/analysis/unmodeled"
 	"lightcone/internal/draw/figure"
 	"lightcone/internal/input/grid"
 	"lightcone/internal/sweep/runs"
@@ -221,7 +222,8 @@ type Swept struct {
 	goals  []sweptGoal
 	answer *goal.Answer // nil without goals
 
-	evidence [][]evidence // by point and run
+	evidence [][]evidence       // by point and run
+	limits   []unmodeled.Limits // by point
 
 	ended  []int // the rows of runs without overdue operations; see copyEnded
 	silent int   // runs in which clients sent requests and got no response

@@ -241,6 +241,8 @@ func (w *Swept) damageRow(heading, metric string, topic caveats.Topic, needs str
 	return w.tableRow(heading, func(p int) string {
 		damaged := w.caveats.about(topic, p)
 		switch {
+		case w.limits[p].Withholds(metric, float64(damaged)):
+			return "-"
 		case damaged > 0 && t != nil && w.isGrowing(p, metric):
 			return t.cell(p) + ", still growing"
 		case damaged > 0 && t != nil && t.means[p].Value > 0:
@@ -249,7 +251,7 @@ func (w *Swept) damageRow(heading, metric string, topic caveats.Topic, needs str
 			return fmt.Sprintf("in %d of %d runs", damaged, len(w.Table.At(p)))
 		case topic == caveats.LostWrites && slices.ContainsFunc(w.dead, func(d tally) bool { return d.runs[p] > 0 }):
 			return "unknown" // only a working service shows what has survived
-		case topic == caveats.LostWrites && w.leavesLossUncounted(p):
+		case topic == caveats.LostWrites && (w.leavesLossUncounted(p) || w.withholdsLoss(p)):
 			return metrics.NotCounted
 		}
 		return "none seen"

@@ -89,6 +89,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Progress:    declare.EverybodySteady(nodes, declare.Leaderless, cmp.Or(p.Timeout, defaultTimeout)/4),
 		Replication: c.Replication(),
 		Promises:    c.Promises(),
+		RulesOut:    []string{declare.WritesLost, declare.StaleReads}, // its quorums intersect, even without the write-back
 		Assumes:     declare.Benign(),
 		Warnings:    p.warnings(),
 		ServesAt:    c.ServesAt,

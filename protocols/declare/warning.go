@@ -23,4 +23,5 @@ func IgnoredIf(ignored bool, when string, params ...string) (list []Warning) {
 const (
 	WritesLost   = "writes lost"   // the number of acknowledged writes that were lost
 	TwoPrimaries = "two primaries" // the time for which several nodes acted as primary, in seconds
+	StaleReads   = "stale reads"   // the share of the reads that missed an acknowledged write
 )

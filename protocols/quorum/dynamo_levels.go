@@ -167,6 +167,16 @@ func (b *bySite) intersects() bool {
 	return true
 }
 
+// allSystems returns the system of each key range for each site of a coordinator.
+func (b *bySite) allSystems() (all []System) {
+	for _, systems := range b.systems {
+		for i := range systems {
+			all = append(all, &systems[i])
+		}
+	}
+	return all
+}
+
 // mustIntersect reports whether every read quorum intersects every write quorum. By the pigeonhole principle they do
 // if, in some set of replicas, the two together need more than the set has. Each group is one site or all replicas, so
 // only those sets need to be tried.

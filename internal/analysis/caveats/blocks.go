@@ -9,14 +9,18 @@ type Aspect uint8
 
 // The aspects.
 const (
-	Service Aspect = 1 << iota // outages, and the shares of time and of operations
-	Data                       // lost writes and stale reads
-	Latency                    // its mean and its percentiles
-	Tail                       // the highest percentiles; a goal on them is about Latency too
-	Other                      // any other metric
-	Harm                       // the goal asks for a bad figure, as in availability<50%
+	Service    Aspect = 1 << iota // outages, and the shares of time and of operations
+	Loss                          // lost writes
+	Staleness                     // stale reads
+	Latency                       // its mean and its percentiles
+	Tail                          // the highest percentiles; a goal on them is about Latency too
+	ClockError                    // the distance of a clock from true time
+	Other                         // any other metric
+	Harm                          // the goal asks for a bad figure, as in availability<50%
 
-	figures = Service | Data | Latency | Tail | Other
+	Data = Loss | Staleness // any damage
+
+	figures = Service | Data | Latency | Tail | ClockError | Other
 	every   = figures | Harm
 )
 
@@ -39,6 +43,7 @@ var narrowedTopics = map[Topic]Aspect{
 	OnlyWorse:      Harm,
 	RepeatedWrites: Harm,
 	AllFailed:      0,
+	EqualClocks:    Data | Other, // the skew, and what a protocol makes of it
 
 	LongerFailover: 0, // the commands add its margin to the outages and the latencies
 	Unsynced:       Data,
@@ -46,6 +51,9 @@ var narrowedTopics = map[Topic]Aspect{
 
 // blocked returns the aspects of the goals that a note blocks.
 func (n Note) blocked() Aspect {
+	if n.Only != 0 {
+		return n.Only
+	}
 	if aspects, ok := narrowedTopics[n.Topic]; ok {
 		return aspects
 	}

@@ -41,7 +41,7 @@ func TestEveryNoteIsListedWithTheGoalsThatItBlocks(t *testing.T) {
 }
 
 func TestUnknownClassBlocksEveryGoal(t *testing.T) {
-	for _, about := range []Aspect{Service, Data, Latency, Tail, Other, Harm} {
+	for _, about := range []Aspect{Service, Data, Latency, Tail, ClockError, Other, Harm} {
 		require.True(t, New("of a later version", "text").Blocks(about, ""))
 		require.False(t, New(Ordinary, "text").Blocks(about, ""))
 	}
@@ -63,7 +63,7 @@ type sourceNote struct {
 	hasIntent bool
 }
 
-var aspectNames = []string{"service", "data", "latency", "tail", "other", "harm"}
+var aspectNames = []string{"service", "loss", "staleness", "latency", "tail", "clock-error", "other", "harm"}
 
 // line returns what the note blocks, where it says how to get a verdict, and where it is created.
 func (n sourceNote) line() string {
@@ -83,11 +83,12 @@ func (n sourceNote) line() string {
 	case figures:
 		names = []string{"figures"}
 	}
+	aspects := strings.Replace(strings.Join(names, ","), "loss,staleness", "data", 1)
 	fix := "words"
 	if n.hasIntent {
 		fix = "Unless"
 	}
-	return fmt.Sprintf("%s %s %s", strings.Join(names, ","), fix, n.function)
+	return fmt.Sprintf("%s %s %s", aspects, fix, n.function)
 }
 
 func notesInSource(t *testing.T) (notes []sourceNote) {

@@ -25,7 +25,7 @@ const (
 	EndedName        = "availability, of those that ended"
 	ServedName       = "time in which clients were served"
 	ErrorRateName    = "error rate"
-	StaleName        = "stale reads"
+	StaleName        = declare.StaleReads
 	OwnWritesName    = "reads that miss own writes"
 )
 

@@ -38,6 +38,8 @@ const (
 	Excused        = "excused downtime"
 	NodesDown      = "mean nodes down"
 	Bottleneck     = "bottleneck utilization"
+	ClockError     = "max clock error"
+	SyncedError    = "max clock error once synchronized"
 	SyncedSkew     = "max clock skew once synchronized"
 	Throughput     = "throughput"
 	Recovery       = "time to recover"
@@ -164,8 +166,8 @@ var table = []row{
 	{name: "max Cristian bound", is: maximum, leads: Any, roles: ofClocks},
 	{name: "round trip of max Cristian bound", leads: Any, roles: ofClocks},
 	{name: "final clock skew", leads: Any, roles: ofClocks},
-	{name: "max clock error once synchronized", is: maximum, leads: Any, roles: ofClocks},
-	{name: "max clock error", is: maximum, leads: Any, roles: ofClocks},
+	{name: SyncedError, is: maximum, leads: Any, roles: ofClocks},
+	{name: ClockError, is: maximum, leads: Any, roles: ofClocks},
 	{name: "mean clock skew", leads: Any, roles: ofClocks},
 
 	{name: meter.ReadsName, is: served, roles: OfClients | Spotless | detail},

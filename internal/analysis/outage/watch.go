@@ -51,6 +51,8 @@ type condition struct {
 	reach  []float32      // by client: the share of its contacts that work and that it reaches; nil if all are 1
 	sides  []int          // by client: the first client that is linked to the same servers; nil without a partition
 	links  map[int]string // by side: one byte for each server, which is 1 if the clients are linked to it
+
+	stranded []bool // by client: none of its contacts works, whatever the links; nil if sides is
 }
 
 func (c *condition) reached(client int) float64 {
@@ -181,6 +183,10 @@ func (w *Watch) look(v sim.View) error {
 		c.spares *= w.spares(f.action)
 	}
 	c.sides, c.links = w.sides(v)
+	for client := range c.sides {
+		contacts := w.contacts[client]
+		c.stranded = append(c.stranded, contacts != nil && !slices.ContainsFunc(contacts, v.Works))
+	}
 
 	// Conditions share what they can, since there may be thousands of clients and of faults.
 	last := w.conditions[len(w.conditions)-1]
@@ -189,6 +195,9 @@ func (w *Watch) look(v sim.View) error {
 	}
 	if slices.Equal(last.sides, c.sides) {
 		c.sides = last.sides
+	}
+	if slices.Equal(last.stranded, c.stranded) {
+		c.stranded = last.stranded
 	}
 	w.conditions = append(w.conditions, c)
 	return nil

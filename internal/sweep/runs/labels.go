@@ -225,6 +225,7 @@ var checkLabels = labels{
 	"all rounds are played":                            "all rounds complete",
 	"what is saved is not lost":                        "checkpointed work is never lost",
 	"all jobs are done":                                "all jobs complete",
+	"no acknowledged write is lost":                    "each primary has every acknowledged write",
 	"a write is refused":                               "a write is rejected",
 	"nobody learns what was not told":                  "no node invents the rumor",
 	"who knows goes on knowing":                        "no node forgets the rumor except in a crash",

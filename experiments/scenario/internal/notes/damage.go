@@ -67,7 +67,7 @@ func isHarmless(metrics []declare.Measure) bool {
 // LostWrites returns the caveat for a result of [MissingWrites]. isUnnoticed says that a violation ended the run while its
 // history was still correct.
 func LostWrites(missing int, isUnnoticed bool) caveats.Note {
-	note := lostWrites().Detail(": every running replica lacks at least %s", prose.Count(missing, "write"))
+	note := lostWrites().Detail(": the store lacks at least %s", prose.Count(missing, "write"))
 	if isUnnoticed {
 		return note.Detail("; the run stopped before any client could notice")
 	}

@@ -2,13 +2,16 @@ package deployment
 
 import (
 	"cmp"
+	"encoding/json"
 	"math"
 	"slices"
 
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/analysis/meter"
 	"lightcone/internal/analysis/metrics"
+	"lightcone/internal/analysis/unmodeled"
 	"lightcone/models/reliability"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
@@ -27,7 +30,10 @@ type damage struct {
 
 	Reads, StaleReads int // both are 0 if IsRuledOut
 
-	HiddenRisk string // the warning that the run did not do the damage which the parameters allow
+	Limits      unmodeled.Limits
+	MayHaveLost bool // the run does not show that every acknowledged write has survived
+
+	HiddenRisk caveats.Note // the warning that the run did not do the damage which the parameters allow; it may be empty
 }
 
 func (p *point) damageOf(o *scenario.Outcome) damage {
@@ -35,6 +41,8 @@ func (p *point) damageOf(o *scenario.Outcome) damage {
 		return v.Name == linearizable && (v.Verdict == sim.Pass || v.Verdict == sim.Unseen)
 	}
 	d := damage{IsRuledOut: p.promisesLinearizability() && slices.ContainsFunc(o.Verdicts, passes)}
+	d.Limits = o.Limits()
+	d.MayHaveLost = !o.LosesNoWrite()
 	d.IsCounted = metrics.CountsLoss(o.Measures)
 	d.IsUncounted = metrics.LeavesLossUncounted(p.instance, o.Measures)
 	for _, m := range o.Measures {
@@ -82,12 +90,14 @@ type caseDamage struct {
 	isCounted     bool // in every run
 	isUncounted   bool // in some run
 	isGrowing     bool // in some run
+	mayHaveLost   bool // in some run
+	limits        unmodeled.Limits
 	lostWrites    Estimate
 	recoveryPoint *Estimate // nil if the store does not measure it
 	staleReads    Estimate  // as a share of the reads
 	reads         int
-	inferredLoss  string // the first such note
-	hiddenRisk    string // the first such warning, if no run did any damage
+	inferredLoss  string       // the first such note
+	hiddenRisk    caveats.Note // the first such warning, if no run did any damage
 }
 
 func damageOfCase(trials []*trial) caseDamage {
@@ -100,6 +110,8 @@ func damageOfCase(trials []*trial) caseDamage {
 		sum.isCounted = sum.isCounted && d.IsCounted
 		sum.isUncounted = sum.isUncounted || d.IsUncounted
 		sum.isGrowing = sum.isGrowing || d.IsGrowing
+		sum.mayHaveLost = sum.mayHaveLost || d.MayHaveLost
+		sum.limits = sum.limits.With(d.Limits)
 		sum.inferredLoss = cmp.Or(sum.inferredLoss, d.InferredLoss)
 		sum.hiddenRisk = cmp.Or(sum.hiddenRisk, d.HiddenRisk)
 		sum.reads += d.Reads
@@ -121,31 +133,81 @@ func damageOfCase(trials []*trial) caseDamage {
 		sum.staleReads.High = max(sum.staleReads.High, reliability.ClopperPearson(staleReads, sum.reads, 0.95).High)
 	}
 	if sum.isSeen() {
-		sum.hiddenRisk = ""
+		sum.hiddenRisk = caveats.Note{}
 	}
 	return sum
 }
 
 func (d caseDamage) isSeen() bool { return d.lostWrites.Mean > 0 || d.staleReads.Mean > 0 }
 
-// hiddenRisk returns the warning that the parameters allow damage which the cases do not show, or "".
-func (p *Point) hiddenRisk() string {
+// lostFigure returns the lost writes per run, or nil if no figure may be printed.
+func (d caseDamage) lostFigure() *float64 {
+	lost := d.lostWrites.Mean
+	if lost == 0 && d.mayHaveLost || d.limits.Withholds(declare.WritesLost, lost) {
+		return nil
+	}
+	return &lost
+}
+
+// staleFigure is like lostFigure, for the share of stale reads.
+func (d caseDamage) staleFigure() *float64 {
+	if d.limits.Withholds(declare.StaleReads, d.staleReads.Mean) {
+		return nil
+	}
+	return &d.staleReads.Mean
+}
+
+// fields returns the lost writes and the stale reads for a CSV file.
+func (d caseDamage) fields() []string {
+	fields := make([]string, 2)
+	for i, figure := range []*float64{d.lostFigure(), d.staleFigure()} {
+		if figure != nil {
+			fields[i] = number(*figure)
+		}
+	}
+	return fields
+}
+
+// MarshalJSON writes null for damage that is withheld.
+func (row *Row) MarshalJSON() ([]byte, error) {
+	type plain Row
+	return json.Marshal(struct {
+		*plain
+		LostWrites *float64 `json:"lost_writes"`
+		StaleReads *float64 `json:"stale_reads"`
+	}{(*plain)(row), row.damage.lostFigure(), row.damage.staleFigure()})
+}
+
+// MarshalJSON writes null for damage that is withheld.
+func (row *FurtherRow) MarshalJSON() ([]byte, error) {
+	type plain FurtherRow
+	return json.Marshal(struct {
+		*plain
+		LostWrites *float64 `json:"lost_writes"`
+		StaleReads *float64 `json:"stale_reads"`
+	}{(*plain)(row), row.damage.lostFigure(), row.damage.staleFigure()})
+}
+
+// hiddenRisk returns the warning that the parameters allow damage which the cases do not show, or nil.
+func (p *Point) hiddenRisk() []caveats.Note {
 	calm := p.Cases[0].damage
-	isAlwaysAtRisk := calm.hiddenRisk != "" || calm.isSeen()
+	isAlwaysAtRisk := calm.hiddenRisk.Text != "" || calm.isSeen()
 	for _, row := range p.Cases {
 		// Any case shows a risk that needs no fault. But what a partition costs says nothing about a crash.
 		showsIt := func(other *Row) bool { return other.damage.isSeen() && (isAlwaysAtRisk || other.Kind == row.Kind) }
-		if row.damage.hiddenRisk != "" && !slices.ContainsFunc(p.Cases, showsIt) {
-			return row.damage.hiddenRisk
+		if row.damage.hiddenRisk.Text != "" && !slices.ContainsFunc(p.Cases, showsIt) {
+			return []caveats.Note{row.damage.hiddenRisk}
 		}
 	}
-	return ""
+	return nil
 }
 
-// inferredLoss returns the first note on lost writes of a store that does not measure its recovery point, or "".
+// inferredLoss returns the first note on lost writes of a store that does not measure its recovery point, or "". It leaves out
+// the fatal losses of several servers, which no goal covers.
 func (p *Point) inferredLoss() string {
 	for _, row := range p.Cases {
-		if note := row.damage.inferredLoss; note != "" {
+		isBeyondGoals := row.Scope == Several && row.fails()
+		if note := row.damage.inferredLoss; note != "" && !isBeyondGoals {
 			return "with " + row.Name + ", " + note
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"lightcone/internal/analysis/metrics"
 	"lightcone/internal/analysis/unmodeled"
 	"lightcone/internal/text/prose"
+	"lightcone/protocols/declare"
 )
 
 // This file tells the judge of package goal all that the runs of a point show.
@@ -30,18 +31,18 @@ func (p *Point) proposeBound(g goal.Goal, q metrics.Quantity, site string, b goa
 		claim.Text = lasting
 		cases = append(cases, p.outageCases(g)...)
 	case metrics.RecoveryPointID:
-		claim.About = caveats.Data
+		claim.About = caveats.Loss
 		claim.IsLength = true
 		claim.Text = lasting
-		cases = slices.Concat(cases, p.damageCases(damage.secondsLost), p.unknownLosses())
+		cases = slices.Concat(cases, p.damageCases(damage.secondsLost), p.unknownLosses(), p.unseenDamage(declare.WritesLost, caseDamage.lostFigure))
 	case metrics.WritesLostID:
-		claim.About = caveats.Data
+		claim.About = caveats.Loss
 		claim.Text = perRun
-		cases = slices.Concat(cases, p.damageCases(damage.writesLost), p.unknownLosses())
+		cases = slices.Concat(cases, p.damageCases(damage.writesLost), p.unknownLosses(), p.unseenDamage(declare.WritesLost, caseDamage.lostFigure))
 	case metrics.StaleReadsID:
-		claim.About = caveats.Data
+		claim.About = caveats.Staleness
 		claim.Text = percentage
-		cases = append(cases, p.damageCases(damage.staleShare)...)
+		cases = slices.Concat(cases, p.damageCases(damage.staleShare), p.unseenDamage(declare.StaleReads, caseDamage.staleFigure))
 	}
 	if len(cases) > 1 && !b.Upper { // the goal asks for harm, which one case is enough to show
 		claim.About = caveats.Harm
@@ -74,8 +75,8 @@ func (p *Point) proposeFurther(name string) goal.Proposal {
 			notes = append(p.point.missedTargets(), notes...)
 		}
 		// The other stores hide only stale reads, which are no harm.
-		if p.point.instance.MeasuresDamage {
-			notes = append(notes, hiddenRiskNotes(damageOfCase(row.trials).hiddenRisk)...)
+		if hint := damageOfCase(row.trials).hiddenRisk; hint.Text != "" && p.point.instance.MeasuresDamage {
+			notes = append(notes, hint)
 		}
 		cases = append(cases, goal.Case{Notes: notes})
 	}
@@ -122,13 +123,29 @@ func (p *Point) strandsAllClients(row *Row) bool {
 
 // damageCases returns one kind of damage for each run that a goal covers.
 func (p *Point) damageCases(amount func(damage) float64) []goal.Case {
-	cases := []goal.Case{{Notes: hiddenRiskNotes(p.hiddenRisk())}}
+	cases := []goal.Case{{Notes: p.hiddenRisk()}}
 	for _, row := range p.singleFaults() {
 		k := p.caseOf(row)
 		k.Runs = runsOf(row, func(t *trial) float64 { return amount(t.Damage) })
 		cases = append(cases, k)
 	}
 	return cases
+}
+
+// unseenDamage returns the objection to a goal on damage that none of its cases has done, or nil.
+func (p *Point) unseenDamage(metric string, figure func(caseDamage) *float64) []goal.Case {
+	isMeasured := false
+	for _, row := range p.measuredFaults() {
+		amount := figure(row.damage)
+		if amount != nil && *amount > 0 {
+			return nil
+		}
+		isMeasured = isMeasured || amount != nil
+	}
+	if !isMeasured { // the estimate says so
+		return nil
+	}
+	return []goal.Case{{Notes: metrics.UnseenDamage(p.point.instance, metric)}}
 }
 
 // unknownLosses returns a note for each fatal loss that may have taken the only copies of some writes.
@@ -234,14 +251,6 @@ func runsWith(note caveats.Note, trials []*trial) (count int) {
 		}
 	}
 	return count
-}
-
-// hiddenRiskNotes returns the note for a warning of a hidden risk, which may be "".
-func hiddenRiskNotes(warning string) []caveats.Note {
-	if warning == "" {
-		return nil
-	}
-	return []caveats.Note{caveats.New(caveats.Setup, warning).About(caveats.HiddenRisk)}
 }
 
 // missedTargets returns the warnings on the user's faults that hit a client or a helper. The runs of the given case lack some of

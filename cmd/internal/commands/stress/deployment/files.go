@@ -129,10 +129,7 @@ func (r *Results) csv() []byte {
 				outage = []string{number(e.Mean), number(e.Low), number(e.High)}
 			}
 			ofCase := []string{p.Label, row.Name, string(row.Kind), string(row.Scope), strconv.Itoa(row.Left), string(row.Survives), strconv.Itoa(row.Survived)}
-			ending := []string{number(row.LostWrites), number(row.StaleReads), row.Violated, row.Why, row.Command}
-			if row.Survives == NotModeled {
-				clear(ending[:2]) // the damage is unknown, and not 0
-			}
+			ending := append(row.damage.fields(), row.Violated, row.Why, row.Command)
 			for _, site := range row.Sites {
 				lines = append(lines, slices.Concat(ofCase, outage, []string{site.Site}, site.Get.fields(), site.Put.fields(), ending))
 			}

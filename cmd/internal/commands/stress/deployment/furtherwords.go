@@ -146,8 +146,9 @@ func (row *FurtherRow) cell(isDetailed bool) report.Cell {
 	if row.LostWrites > 0 && row.Harm.isWorseThan(WritesLost) {
 		cell.Text += "; " + string(WritesLost)
 	}
-	if isDetailed && row.Name == givenCase && row.Outage != nil && row.Outage.Mean > 0 && row.Harm != Unstable && row.Harm != LongOutage {
-		cell.Text += fmt.Sprintf("; %v s of outage", readable.Round(row.Outage.Mean, 2))
+	detailHasOutage := row.Harm == Unstable || row.Harm == LongOutage
+	if isDetailed && !detailHasOutage && (row.Harm == NoHarm || row.Name == givenCase) && row.Outage != nil && row.Outage.Mean > 0 {
+		cell.Text += fmt.Sprintf("; %v s%s of outage", readable.Round(row.Outage.Mean, 2), marginText(row.listedMargin))
 	}
 	return cell
 }
@@ -200,8 +201,8 @@ func (r *Results) furtherCSV() []byte {
 	for _, p := range r.Points {
 		for _, row := range p.Further {
 			figures := make([]string, 3)
-			if row.Harm != Skipped && row.Harm != Unmodeled {
-				figures = []string{"", number(row.LostWrites), number(row.StaleReads)}
+			if row.Harm != Skipped {
+				copy(figures[1:], row.damage.fields())
 			}
 			if row.Outage != nil {
 				figures[0] = number(row.Outage.Mean)

@@ -68,22 +68,18 @@ func (t *trial) failoverMargin() float64 {
 	return caveats.Margin(t.Notes)
 }
 
-// isListedMargin reports whether a note has the margin of an entry of not-modeled. That of the key decides is only for goals.
-func isListedMargin(note caveats.Note) bool {
-	return note.Topic == caveats.LongerFailover && note.Class != caveats.Routine
-}
-
 // listedMargin is like failoverMargin, for the entries of not-modeled.
 func (t *trial) listedMargin() float64 {
 	if t.Outage == 0 {
 		return 0
 	}
-	return caveats.Margin(slices.DeleteFunc(slices.Clone(t.Notes), func(note caveats.Note) bool { return !isListedMargin(note) }))
+	return unmodeled.ListedMargin(t.Notes)
 }
 
 // withoutFigures returns the row of a case that is not modeled. Its figures would describe another system.
 func (row *Row) withoutFigures(gap caveats.Note) *Row {
 	blank := &Row{Case: row.Case, Left: row.Left, Survives: NotModeled, Why: gap.Text, Digest: row.Digest, gap: gap}
+	blank.damage.limits.NotModeled = true
 	for _, site := range row.Sites {
 		blank.Sites = append(blank.Sites, SiteRow{Site: site.Site})
 	}
@@ -92,7 +88,9 @@ func (row *Row) withoutFigures(gap caveats.Note) *Row {
 
 // withoutFigures is like that of a Row.
 func (row *FurtherRow) withoutFigures(gap caveats.Note) *FurtherRow {
-	return &FurtherRow{Name: row.Name, About: row.About, Harm: Unmodeled, Why: gap.Text, gap: gap}
+	blank := &FurtherRow{Name: row.Name, About: row.About, Harm: Unmodeled, Why: gap.Text, gap: gap}
+	blank.damage.limits.NotModeled = true
+	return blank
 }
 
 // gapSentences returns the reason for each gap that a case touches, after the names of those cases. Of the further cases, it covers
@@ -124,7 +122,7 @@ func (p *Point) gapSentences(selects func(*FurtherRow) bool) (sentences []string
 func (p *Point) marginSentences() (sentences []string) {
 	for _, row := range p.singleFaults() {
 		for _, note := range p.notesOf(row.trials) {
-			if text := note.Sentence().Text; isListedMargin(note) && !slices.Contains(sentences, text) {
+			if text := note.Sentence().Text; unmodeled.IsListedMargin(note) && !slices.Contains(sentences, text) {
 				sentences = append(sentences, text)
 			}
 		}

@@ -56,6 +56,8 @@ type FurtherRow struct {
 	Digest  string `json:"digest,omitempty"`  // of that run
 
 	trials         []*trial
+	damage         caseDamage      // of the worst variant
+	listedMargin   float64         // the seconds by which the real outage may be longer
 	gap            caveats.Note    // if it is not modeled
 	details        map[Harm]string // of every outcome in any run, since goals must also see those that a worse one hides
 	ofWorstVariant []*trial
@@ -193,6 +195,7 @@ func (p *Point) furtherRowOf(c furtherCase, runs []*furtherTrial) (row *FurtherR
 	for i, t := range runs {
 		trials = append(trials, &t.trial)
 		outages = append(outages, t.Outage)
+		row.listedMargin = max(row.listedMargin, t.listedMargin())
 		if t.WhileSlowed != nil {
 			slowed = append(slowed, &trial{Clients: t.WhileSlowed, Leader: t.Leader})
 		}
@@ -233,9 +236,9 @@ func (p *Point) furtherRowOf(c furtherCase, runs []*furtherTrial) (row *FurtherR
 	if Down.isWorseThan(row.Harm) {
 		row.Outage = meanOf(outages)
 	}
-	damage := damageOfCase(trials)
-	row.LostWrites = damage.lostWrites.Mean
-	row.StaleReads = damage.staleReads.Mean
+	row.damage = damageOfCase(trials)
+	row.LostWrites = row.damage.lostWrites.Mean
+	row.StaleReads = row.damage.staleReads.Mean
 	row.Digest = t.Digest
 	return row, worst
 }

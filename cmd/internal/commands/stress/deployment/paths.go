@@ -111,12 +111,17 @@ func (p *point) neverRejoins() bool { return p.instance.Assumes.Excludes&declare
 // readStarts reads the scenarios without their faults. They need no checks, which the cases have, and no clients if the
 // store says when it serves.
 func (e *enumeration) readStarts() error {
-	sets := []string{"checks=[]", "clients.start=" + amount.Short(e.pace.start)}
-	if e.declaresService() {
-		sets[1] = "clients=null"
+	duration := e.pace.faultAt(0) + 5*e.longestStep()
+	clients := "clients=null"
+	switch {
+	case !e.declaresService():
+		clients = "clients.start=" + amount.Short(e.pace.start)
+	case e.calm.Clients.Near && e.instance.Covers != nil: // their sites decide whether the service is up, but they need not send anything
+		clients = "clients.start=" + amount.Short(duration-time.Millisecond)
 	}
+	sets := []string{"checks=[]", clients}
 	// The user's own placement holds, and not that of the cases.
-	sets = append(sets, "leader="+cmp.Or(quotedList(e.given.Leader), "null"), "duration="+amount.Short(e.pace.faultAt(0)+5*e.longestStep()))
+	sets = append(sets, "leader="+cmp.Or(quotedList(e.given.Leader), "null"), "duration="+amount.Short(duration))
 
 	transfers := []string{"null"}
 	if e.firstLeader != sim.Nobody && len(e.given.Leader) == 0 {
@@ -217,7 +222,6 @@ func (r pathRunner) runWith(replication int, length time.Duration) ([]step, erro
 	}
 	plan.Config.Faults = append(plan.Config.Faults, faults.Schedule())
 	plan.Config.Until = at
-	track := r.trackSites(plan)
 
 	o, err := plan.Execute(scenario.Execution{Lean: true, Watch: r.watch})
 	if err != nil {
@@ -226,39 +230,12 @@ func (r pathRunner) runWith(replication int, length time.Duration) ([]step, erro
 	if o.Result.Now < at {
 		return nil, fmt.Errorf("lightcone: a run for the downtime of %s ended early: %w", r.given.Name, o.Result.Err)
 	}
-	served := o.Served
-	if track != nil {
-		served = track.Report(at)
-	}
 	steps := make([]step, len(sets))
 	for i, period := range periods {
-		steps[i] = r.stepIn(served, period)
+		steps[i] = r.stepIn(o.Served, period)
 		steps[i].needsRepair = needsRepair[i]
 	}
 	return steps, nil
-}
-
-// trackSites measures when the clients of every site have a server that serves. It returns nil unless they use only their own
-// site's servers, and no leader can take their requests from there.
-func (r pathRunner) trackSites(plan *scenario.Plan) *measure.Track {
-	in := plan.Instance
-	if !r.calm.Clients.Near || in.ServesAt == nil || r.calm.Declaration().LeadingRole() != "" {
-		return nil
-	}
-	var contacts [][]int // by site
-	for _, site := range r.clientSites() {
-		if servers := r.layout.ServersIn(site); len(servers) > 0 { // other clients use all servers
-			contacts = append(contacts, servers)
-		}
-	}
-	track := &measure.Track{Servers: len(r.layout.Servers)}
-	track.Serving = func(v sim.View) bool {
-		serves := func(node int) bool { return in.ServesAt(v, sim.NodeID(node)) }
-		isUnserved := func(servers []int) bool { return !slices.ContainsFunc(servers, serves) }
-		return in.Available(v, track.Servers) && !slices.ContainsFunc(contacts, isUnserved)
-	}
-	attach(track, plan, "at every site")
-	return track
 }
 
 // diagnosis is the action that asks the protocol whether its service needs a repair.

@@ -126,11 +126,10 @@ func (t *Test) Results(records batch.Records, commandOn func(subcommand string) 
 		}
 		records = records[len(p.further):]
 		warnings.add(p.label, caveats.Texts(outcome.idleSettings()))
-		for _, warning := range []string{outcome.inferredLoss(), outcome.hiddenRisk()} {
-			if warning != "" {
-				warnings.add(p.label, []string{warning})
-			}
+		if warning := outcome.inferredLoss(); warning != "" {
+			warnings.add(p.label, []string{warning})
 		}
+		warnings.add(p.label, caveats.Texts(outcome.hiddenRisk()))
 		if p.failures != nil {
 			var err error
 			if outcome.Downtime, err = p.failures.downtime(records, outcome.Cases, commandOn("sweep")); err != nil {

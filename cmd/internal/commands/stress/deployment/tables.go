@@ -168,10 +168,15 @@ func (row *Row) describeOutage(hasInterval bool) string {
 	if hasInterval {
 		text += fmt.Sprintf(" (%s..%s)", rounded(row.Outage.Low), rounded(row.Outage.High))
 	}
-	if row.listedMargin > 0 {
-		text += fmt.Sprintf(" + up to %v s", row.listedMargin)
+	return text + marginText(row.listedMargin)
+}
+
+// marginText continues an outage with the seconds by which the real one may be longer.
+func marginText(seconds float64) string {
+	if seconds == 0 {
+		return ""
 	}
-	return text
+	return fmt.Sprintf(" + up to %v s", seconds)
 }
 
 // fewFailures is the share of failed operations that a cell does not mention.
@@ -270,19 +275,21 @@ func damageCells(cases, some []*Row) (cells []report.Cell) {
 			growth = " and growing"
 		}
 	}
-	cell := func(value float64, text string) report.Cell {
-		if value == 0 {
-			return report.Cell{Text: noneSeen}
+	cell := func(value float64, text string, figure func(caseDamage) *float64) report.Cell {
+		isWithheld := func(row *Row) bool { return figure(row.damage) == nil }
+		switch {
+		case value > 0:
+			return report.Cell{Text: text, Mark: report.Doubt}
+		case slices.ContainsFunc(some, isWithheld):
+			return report.Cell{Text: metrics.NotCounted}
 		}
-		return report.Cell{Text: text, Mark: report.Doubt}
+		return report.Cell{Text: noneSeen}
 	}
-	if lostWrites == 0 && slices.ContainsFunc(some, mayLoseWrites) {
-		cells = append(cells, report.Cell{Text: metrics.NotCounted})
-	} else if slices.ContainsFunc(cases, mayLoseWrites) {
-		cells = append(cells, cell(lostWrites, fmt.Sprint(readable.Round(lostWrites, 2), growth)))
+	if slices.ContainsFunc(cases, mayLoseWrites) {
+		cells = append(cells, cell(lostWrites, fmt.Sprint(readable.Round(lostWrites, 2), growth), caseDamage.lostFigure))
 	}
 	if slices.ContainsFunc(cases, readsStale) {
-		cells = append(cells, cell(staleReads, percentage(staleReads)))
+		cells = append(cells, cell(staleReads, percentage(staleReads), caseDamage.staleFigure))
 	}
 	return cells
 }

@@ -60,7 +60,7 @@ type operations struct {
 const maxLatencies = 100
 
 // revision changes when a record gains evidence or changes its meaning, so that an interrupted test does not resume with older ones.
-const revision = 3
+const revision = 4
 
 // Task returns the runs of the test: for each deployment, a point for each case, each further case, and each path of its failures.
 func (t *Test) Task() batch.Task {
@@ -210,7 +210,7 @@ func (t *trial) addNotes(o *scenario.Outcome, isCalm bool) {
 		case note.Topic == caveats.LostWrites && t.Damage.RecoveryPoint == nil:
 			t.Damage.InferredLoss = note.Text
 		case note.Topic == caveats.HiddenRisk:
-			t.Damage.HiddenRisk = note.Text
+			t.Damage.HiddenRisk = note
 		case isCalm && note.Topic != caveats.NoEffect && (note.Class == caveats.Setup || note.Class == caveats.Overload):
 			t.Warnings = append(t.Warnings, note.Text)
 		}
