@@ -65,6 +65,12 @@ func (s *Scenario) permanentFaults() *fault.Agenda {
 		}
 	}
 	agenda.Faults = specs(faults)
+	for i := range agenda.Faults {
+		// A plan has no repair after the end of the run, so it cannot tell such an outage from one without an end.
+		if spec := &agenda.Faults[i]; spec.Trace != nil {
+			spec.Trace = slices.DeleteFunc(slices.Clone(spec.Trace), func(down fault.Interval) bool { return down.To != sim.Never })
+		}
+	}
 	return agenda
 }
 

@@ -262,10 +262,12 @@ func lossReadBack(plan *scenario.Plan, settings []setting, history check.History
 	return w.missing, nil
 }
 
-// lossIsForGood reports whether a server has been stopped. After a crash, it can come back with its disk.
+// lossIsForGood reports whether a server has been stopped, or has crashed without a repair. After any other crash, it comes
+// back with its disk.
 func lossIsForGood(settings []setting, id sim.NodeID) bool {
 	return slices.ContainsFunc(settings, func(s setting) bool {
-		return s.Kind() == "stop" && strings.Contains(string(s), fmt.Sprintf("nodes: [%d]", id))
+		isEndless := s.Kind() == "stop" || s.Kind() == "crash" && !strings.Contains(string(s), "for:")
+		return isEndless && strings.Contains(string(s), fmt.Sprintf("nodes: [%d]", id))
 	})
 }
 

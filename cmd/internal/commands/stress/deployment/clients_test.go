@@ -1,6 +1,7 @@
 package deployment_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -209,4 +210,37 @@ func TestFailedPutsAreNoOutage(t *testing.T) {
 	require.Contains(t, textOf(p.Table()), "% of puts fail")
 	require.Contains(t, r.Headline, "without a fault")
 	require.Contains(t, strings.Join(r.Notes, " "), "of the puts from c go to n0 in a")
+}
+
+// The only replica is down for one hour in 90 days and an hour, whichever server the clients contact first.
+func TestClientsThatStayInTheirSiteAddNoDowntimeIfTheyAreReferred(t *testing.T) {
+	const line = "kv; sites={a: 1, b: 1}; rtt=20ms; clients={count: 2, rate: 30/s, near: true}; faults=[{crash: all, mtbf: 90d, mttr: 1h}]"
+	downtime := askLine(t, experiments.Catalog(), line).Points[0].Downtime
+	require.Empty(t, downtime.Doubt)
+	require.InEpsilon(t, 365*24*3600.0/(90*24+1), downtime.Total.Mean, 0.01)
+}
+
+// The clients of each of the three sites depend on one server, which is down for one hour in 90 days and an hour.
+func TestDowntimeCountsEverySiteWhoseClientsAreConfined(t *testing.T) {
+	const line = "quorum; " + threeSites + "clients={count: 3, rate: 30/s, near: true}; faults=[{crash: all, mtbf: 90d, mttr: 1h}]"
+	downtime := askLine(t, experiments.Catalog(), line).Points[0].Downtime
+	require.InEpsilon(t, 3*365*24*3600.0/(90*24+1), downtime.Total.Mean, 0.01)
+}
+
+func TestHarmlessFurtherCaseShowsItsOutage(t *testing.T) {
+	r := askLine(t, experiments.Catalog(), "etcd; sites={a: 1, b: 1, c: 1}; rtt=30ms")
+	withOutage := 0
+	for i, cells := range r.FurtherTable(true).Rows {
+		row := r.Points[0].Further[i]
+		if row.Harm != deployment.NoHarm {
+			continue
+		}
+		var seconds float64
+		_, _ = fmt.Sscanf(cells[1].Text, "no harm; %g s of outage", &seconds) // a case without an outage leaves 0
+		require.InDelta(t, row.Outage.Mean, seconds, 0.05*row.Outage.Mean, row.Name)
+		if seconds > 0 {
+			withOutage++
+		}
+	}
+	require.Positive(t, withOutage)
 }
