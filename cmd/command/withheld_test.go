@@ -34,8 +34,9 @@ func metricsWithValue(t *testing.T, folder, prefix string) (names []string) {
 	require.NoError(t, err)
 	for _, row := range rows[1:] {
 		for i, cell := range row {
-			name, _, _ := strings.Cut(rows[0][i], " (")
-			if cell != "" && (prefix == "" || slices.Contains(row, prefix)) {
+			name, unit, _ := strings.Cut(rows[0][i], " (")
+			isValue := !strings.Contains(unit, "(") // other columns have a metric's parts, or mark its bounds
+			if isValue && cell != "" && (prefix == "" || slices.Contains(row, prefix)) {
 				names = append(names, name)
 			}
 		}

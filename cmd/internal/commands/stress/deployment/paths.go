@@ -111,17 +111,12 @@ func (p *point) neverRejoins() bool { return p.instance.Assumes.Excludes&declare
 // readStarts reads the scenarios without their faults. They need no checks, which the cases have, and no clients if the
 // store says when it serves.
 func (e *enumeration) readStarts() error {
-	duration := e.pace.faultAt(0) + 5*e.longestStep()
-	clients := "clients=null"
-	switch {
-	case !e.declaresService():
-		clients = "clients.start=" + amount.Short(e.pace.start)
-	case e.calm.Clients.Near && e.instance.Covers != nil: // their sites decide whether the service is up, but they need not send anything
-		clients = "clients.start=" + amount.Short(duration-time.Millisecond)
+	sets := []string{"checks=[]", "clients.start=" + amount.Short(e.pace.start)}
+	if e.declaresService() && !e.confinesClients() {
+		sets[1] = "clients=null"
 	}
-	sets := []string{"checks=[]", clients}
 	// The user's own placement holds, and not that of the cases.
-	sets = append(sets, "leader="+cmp.Or(quotedList(e.given.Leader), "null"), "duration="+amount.Short(duration))
+	sets = append(sets, "leader="+cmp.Or(quotedList(e.given.Leader), "null"), "duration="+amount.Short(e.pace.faultAt(0)+5*e.longestStep()))
 
 	transfers := []string{"null"}
 	if e.firstLeader != sim.Nobody && len(e.given.Leader) == 0 {
@@ -140,6 +135,9 @@ func (e *enumeration) readStarts() error {
 	}
 	return nil
 }
+
+// confinesClients reports whether the service is up only while the clients of each site have a server of their own.
+func (p *point) confinesClients() bool { return p.calm.Clients.Near && p.instance.Covers != nil }
 
 // transferTo returns the fault that moves the leader to a server once, before the clients start.
 func (p *point) transferTo(node int) string {
@@ -209,6 +207,11 @@ func (r pathRunner) runWith(replication int, length time.Duration) ([]step, erro
 	periods := make([]measure.Span, len(sets))
 	needsRepair := make([]bool, len(sets))
 	var faults fault.Plan
+	if r.confinesClients() { // only the sites of the clients matter, and their requests would slow the run
+		for client := len(r.layout.Servers); client < plan.Config.Nodes; client++ {
+			faults = append(faults, sim.At{Action: sim.Crash{Node: sim.NodeID(client)}})
+		}
+	}
 	var down serverSet
 	at := sim.Time(r.pace.faultAt(seed))
 	for i, next := range sets {
