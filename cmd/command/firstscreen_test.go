@@ -57,7 +57,7 @@ func TestARunLeadsWithItsAnswer(t *testing.T) {
 	long.Only(t, "writes the reports of many runs")
 	for name, want := range map[string][]string{
 		"first-figure": {
-			"1 server; 1 client in a closed loop; 10 keys; delays of 1ms; 20s\nfaults: crash of n0 at 5s for 10s\n",
+			"1 server; 1 client in a closed loop; 1s timeout; no retries; 10 keys; delays of 1ms; 20s\nfaults: crash of n0 at 5s for 10s\n",
 			"unit\n  availability by time  50  % of the time (1 outage of 10s, from 5s)", "read availability", "write availability",
 			"(0 % during the faults)",
 		},

@@ -389,9 +389,9 @@ func (s *Sweep) record(point int, o *scenario.Outcome) ([]byte, error) {
 			r.Values = append(r.Values, recorded(m))
 		}
 	}
-	// Many retries shape any metric that the user has chosen, so their share is always kept.
+	// Many retries shape any metric that the user has chosen, so their share is kept too.
 	retried := slices.IndexFunc(o.Measures, func(m result.Measure) bool { return m.Name == meter.RetriedName })
-	if retried >= 0 && wanted != nil && !runs.AnyRefersTo(wanted, meter.RetriedName) {
+	if retried >= 0 && o.Plan.Scenario.Clients.Retry != nil && wanted != nil && !runs.AnyRefersTo(wanted, meter.RetriedName) {
 		r.Values = append(r.Values, recorded(o.Measures[retried]))
 	}
 	isLatency := func(v recordValue) bool { return v.Kind == measure.KindLatency || v.Kind == measure.KindPercentile }
