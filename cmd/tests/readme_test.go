@@ -60,7 +60,8 @@ var claimAndSteps = regexp.MustCompile(`invariant .*\n( +)(?:.*\n)+ +> .*\n`)
 // summaryIn returns the failure summary in the output of go test, without its indentation.
 func summaryIn(t *testing.T, out string) string {
 	t.Helper()
-	match := claimAndSteps.FindStringSubmatch(out)
+	_, report, _ := strings.Cut(out, "--- FAIL") // on a slow machine, the summary is also printed ahead of the report
+	match := claimAndSteps.FindStringSubmatch(report)
 	require.NotNil(t, match, out)
 	var summary strings.Builder
 	for line := range strings.Lines(match[0]) {
