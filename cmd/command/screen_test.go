@@ -183,3 +183,13 @@ func TestLeaseThatOutlastsTheLastFaultMeetsNoGoal(t *testing.T) {
 		"--set params.lease=5s --seeds 5 --goal longest_outage<2s --crash b@2s+1s --crash c@10s --duration 12s")...)
 	require.Equal(t, exitUndecided, code, out)
 }
+
+func TestSetupNamesTheRetriesIfTheTimeoutVaries(t *testing.T) {
+	inEmptyDir(t)
+	for timeouts, want := range map[string]string{
+		"30ms,100ms": "; retries until a 1s deadline;",
+		"30ms,2s":    "; retries until a deadline that varies;",
+	} {
+		require.Contains(t, outputOf(t, "sweep kv --seeds 2 --duration 2s --vary clients.timeout="+timeouts), want)
+	}
+}

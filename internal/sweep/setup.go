@@ -23,6 +23,9 @@ func (s *Sweep) setupLines() []string {
 		case fact.Topic == "network" && !s.isComparison(): // a comparison has a row for it
 			fact.Text = sharedClauses(setups, i)
 			shared = append(shared, fact)
+		case fact.Topic == "retries" && !s.isComparison():
+			fact.Text = sharedRetries(setups, i)
+			shared = append(shared, fact)
 		case fact.Topic == "caveat", fact.Topic == "target" && !s.isComparison():
 			shared = append(shared, s.eachVersion(setups, i)...)
 		}
@@ -82,6 +85,18 @@ func sharedClauses(setups [][]scenario.Fact, fact int) string {
 		shared = slices.DeleteFunc(shared, func(text string) bool { return !slices.Contains(own, text) })
 	}
 	return strings.Join(shared, ", ")
+}
+
+// sharedRetries describes retries that differ only in their deadline, which follows a long timeout. Otherwise it returns "".
+func sharedRetries(setups [][]scenario.Fact, fact int) string {
+	const beforeDeadline = " until a "
+	retries, _, _ := strings.Cut(setups[0][fact].Text, beforeDeadline)
+	for _, setup := range setups {
+		if !strings.HasPrefix(setup[fact].Text, retries+beforeDeadline) {
+			return ""
+		}
+	}
+	return retries + beforeDeadline + "deadline that varies"
 }
 
 // Derived returns what the short forms have chosen at the first points of the sweep, without repetitions.
