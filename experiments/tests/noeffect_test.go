@@ -125,6 +125,7 @@ func TestSetupStatesWhatDecidesTheAnswer(t *testing.T) {
 		{"primary-backup", backups + "clients.sticky=false", "clients", clients + ", reading from a random replica"},
 		{"raft", backups + "clients.sticky=true", "clients", clients + ", reading from a backup"},
 		{"raft", backups + "sites=[a, b, c]; rtt=10ms", "clients", clients + ", using their closest server, reading its copy"},
+		{"raft", backups + "nodes=1", "clients", clients},
 		{"raft", "clients.sticky=false", "clients", clients},
 		{"quorum", "clients.sticky=true", "clients", clients},
 	} {
