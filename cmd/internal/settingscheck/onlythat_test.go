@@ -55,6 +55,25 @@ func TestOneSettingOfTheClientsChangesOnlyThat(t *testing.T) {
 	}
 }
 
+func TestFlagForTheNumberOfClientsChangesOnlyThat(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, clients := range []string{"2", "{count: 2, timeout: 100ms, reads: 90%}", "{count: 2, timeout: 1s, workload: {think: 5ms}}"} {
+		text := raftWithClients + clients
+		require.NoError(t, os.WriteFile("own.yaml", []byte(text), 0o644))
+		removed, added := changedClients(readText(t, text), readShown(t, "own.yaml --clients 4"))
+		assert.Equal(t, []string{"count=2"}, removed, clients)
+		assert.Equal(t, []string{"count=4"}, added, clients)
+	}
+}
+
+func TestRewrittenClientsStillFollowTheNetwork(t *testing.T) {
+	rewritten, err := experiments.Catalog().Rewritten(nil, "test.yaml", raftWithClients+"3", []string{"clients.count=5"}, false)
+	require.NoError(t, err)
+	removed, added := changedClients(readText(t, raftWithClients+"5", "network=wan"), readText(t, rewritten, "network=wan"))
+	assert.Empty(t, removed)
+	assert.Empty(t, added)
+}
+
 func TestClientsInFullGetNoReadyMadeSetting(t *testing.T) {
 	own := readText(t, raftWithClients+"{count: 3, timeout: 250ms, workload: {loop: closed}}")
 	assert.Equal(t, "{count: 3, timeout: 250ms, workload: {loop: closed}}", own.Document().Get("clients").Typable())
@@ -236,6 +255,8 @@ func TestFaultFlagsHitWhatTheyName(t *testing.T) {
 		"raft --pause leader@2s+1s":          "kind=pause at=2s for=1s node=leader",
 		"raft --isolate 0,1@2s":              "kind=isolate at=2s nodes=[0,1]",
 		"kv --clients 1 --isolate 0@2s":      "kind=partition at=2s from=[0] to=[1]",
+		"kv --isolate 1@2s":                  "kind=isolate at=2s node=1",
+		"kv --partition n2@2s":               "kind=isolate at=2s node=2",
 		sites + "--isolate a@2s":             "kind=partition at=2s from=[0,1,4] to=[2,3]",
 		sites + "--isolate a,b@2s":           "kind=partition at=2s from=[0,1,4] to=[2,3] kind=partition at=2s from=[2] to=[0,1,3,4]",
 		"cities.yaml --crash Zürich@1s":      "kind=crash at=1s zone=Zürich",

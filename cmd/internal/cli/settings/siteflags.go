@@ -163,11 +163,14 @@ func flowList(items string) string {
 }
 
 func setsClients(value string) (string, error) {
-	if _, err := strconv.Atoi(value); err == nil || isYAML(value) {
+	if _, err := strconv.Atoi(value); err == nil {
+		return "clients.count=" + value, nil // the clients keep their other settings
+	}
+	if isYAML(value) {
 		return "clients=" + value, nil
 	}
 	if numberList.MatchString(value) {
-		return "", fmt.Errorf("sites or one number; a sweep compares several numbers, as in --vary clients=%s", value)
+		return "", fmt.Errorf("sites or one number; a sweep compares several numbers, as in --vary clients.count=%s", value)
 	}
 	return "clients=" + flowList(value), nil
 }
