@@ -46,18 +46,19 @@ func metricsWithValue(t *testing.T, folder, prefix string) (names []string) {
 
 func TestRunSweepAndCompareWithholdTheSameFigures(t *testing.T) {
 	const byTime, longest, median, lost = "availability by time", "longest outage", "latency, median", "writes lost"
+	const retried = "operations retried"
 	for i, c := range []struct {
 		store, flags     string
 		withheld, stated []string
 		lostCell         string
 	}{
-		{"cockroachdb", "--nodes 5 --crash 0,1@3s --duration 6s", []string{byTime, longest, median}, nil, "-"},
+		{"cockroachdb", "--nodes 5 --crash 0,1@3s --duration 6s", []string{byTime, longest, median, retried}, nil, "-"},
 		{"cockroachdb", "--nodes 5 --crash 0 --duration 40s", nil, []string{byTime, longest, median}, "none seen"},
 		{"cockroachdb", "--crash leader --duration 40s", nil, []string{byTime, longest, median}, "none seen"},
-		{"kafka", "--crash all@20s+5s --duration 60s", []string{lost}, []string{byTime, longest, median}, "-"},
+		{"kafka", "--crash all@20s+5s --duration 60s", []string{lost}, []string{byTime, longest, median, retried}, "-"},
 		{"cassandra", "--crash all@20s+5s --duration 60s", []string{lost}, []string{byTime, longest, median}, "-"},
 		{"kafka", "--crash leader@20s+30s --duration 90s", nil, []string{byTime, longest, median, lost}, "none seen"},
-		{"redis-sentinel", "--crash 3@20s+50s --crash 4@60s --duration 150s", []string{byTime, median}, []string{longest, lost}, ">"},
+		{"redis-sentinel", "--crash 3@20s+50s --crash 4@60s --duration 150s", []string{byTime, median, retried}, []string{longest, lost}, ">"},
 	} {
 		t.Run(c.store+" "+c.flags, func(t *testing.T) {
 			if i > 0 {

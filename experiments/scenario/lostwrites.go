@@ -93,6 +93,8 @@ func (o *Outcome) inferLoss(run notes.Run, linearizable bool) []caveats.Note {
 	}
 	if len(replicas) == 0 && len(run.Faults) > 0 {
 		replicas = p.remainingStates(run.End)
+		// An uncommitted write in a survivor's log hides the missing writes of its key, so finding none proves nothing.
+		o.staysLost = len(replicas) > 0 && p.Instance.Serving != nil && !p.Instance.Serving(run.End)
 	}
 	if lost := notes.MissingWrites(o.History, replicas); lost > 0 {
 		o.withdrawCountOfLostWrites()

@@ -67,3 +67,15 @@ func TestSurvivorLacksOnlyTheWritesThatItMissed(t *testing.T) {
 		require.True(t, caveats.Has(cutOff.caveats, caveats.LostWrites), store)
 	}
 }
+
+// The isolated leader has uncommitted writes of the only key, so its log ends with a value that could be the latest.
+func TestSurvivorWithUncommittedWritesDoesNotShowThatNoneWasLost(t *testing.T) {
+	const store = "{protocol: raft, nodes: 3, leader: 2, clients: {count: 3, rate: 30/s}, duration: 9s}"
+	run := func(loss, faults string) *Outcome {
+		return runServed(t, 1, store, "clients.workload.keys=1", "network.loss="+loss, "faults="+faults)
+	}
+	for _, loss := range []string{"0", "0.01"} {
+		require.False(t, run(loss, "[{partition: 2, at: 3s}, {crash: [0, 1], at: 5s}]").LosesNoWrite(), loss)
+		require.True(t, run(loss, "[{crash: 2, at: 3s}]").LosesNoWrite(), loss)
+	}
+}

@@ -63,7 +63,11 @@ func (t *tracker) shareAtSites(v sim.View, coverage declare.Coverage, best float
 // not count, as in any other store, so such a site gets the share that it would have without the cut.
 func (site confinedSite) share(v sim.View, coverage declare.Coverage, servers int) (best float64) {
 	if site.isCutOff(v, servers) {
-		v = v.AssumingLinks(func(from, to sim.NodeID) bool { return site.has(from) != site.has(to) })
+		v = v.AssumingLinks(func(from, to sim.NodeID) bool {
+			// Clients that are cut off from their own servers too are no outage of the service either.
+			isOfClient := slices.Contains(site.clients, from) || slices.Contains(site.clients, to)
+			return isOfClient || site.has(from) != site.has(to)
+		})
 	}
 	for _, id := range site.servers {
 		if best < 1 && v.CanRespond(id) && site.reaches(v, id) {

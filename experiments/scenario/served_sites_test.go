@@ -44,6 +44,11 @@ func TestCutExcusesOnlyASiteThatWouldBeServedWithoutIt(t *testing.T) {
 	}
 }
 
+func TestClientThatIsCutOffFromEveryServerIsNoOutage(t *testing.T) {
+	o := runServed(t, 1, nearSites+"protocol: quorum, sites: {a: 1, b: 1, c: 1}, faults: [{partition: 3, at: 4s, for: 4s}]}")
+	require.Equal(t, 1.0, measured(t, o, result.ByTimeName).Value)
+}
+
 // Clients of Raft follow redirects, so the site's outage is not in the availability. Goals still count it.
 func TestCutHidesNoStallOfASiteWhoseServersAreDown(t *testing.T) {
 	const store = nearSites + "protocol: raft, sites: {a: 1, b: 1, c: 1}, leader: b, faults: [{partition: a, at: 3s, for: 8s}]}"

@@ -15,11 +15,20 @@ import (
 // Limits says which figures of the run may be printed. The run's metrics already follow it. It is for lightcone's own commands.
 func (o *Outcome) Limits() unmodeled.Limits { return o.limits }
 
+// Optimistic returns the values, by metric, that the run leaves out only because a real failover takes far longer. They are no
+// estimates, but a goal that even they miss is missed. It is for lightcone's own commands.
+func (o *Outcome) Optimistic() map[string]float64 { return o.optimistic }
+
 // withholdFigures removes the figures that the run cannot know, or turns them into lower bounds.
 func (o *Outcome) withholdFigures() {
 	o.withholdLostWrites()
 	o.limits = unmodeled.LimitsOf(o.caveats, o.value(result.LongestName))
+	onlyFarOff := unmodeled.Limits{FarOff: o.limits.FarOff && !o.limits.NotModeled}
+	o.optimistic = map[string]float64{}
 	for i, m := range o.Measures {
+		if onlyFarOff.Withholds(m.Name, m.Value) && !math.IsNaN(m.Value) && !math.IsInf(m.Value, 0) {
+			o.optimistic[m.Name] = m.Value
+		}
 		o.Measures[i] = o.limits.Apply(m)
 	}
 	if o.limits.NotModeled { // these notes repeat the figures
@@ -57,7 +66,7 @@ func (o *Outcome) LosesNoWrite() bool {
 	const linearizable = "linearizable"
 	isLinearizable := slices.Contains(o.Plan.Instance.Promises, linearizable) && slices.Contains(o.Consistency(), linearizable)
 	// Only a working service shows what has survived.
-	isShown := isLinearizable && !o.staysDown() && !caveats.Has(o.caveats, caveats.LostWrites)
+	isShown := isLinearizable && !o.staysDown() && !o.staysLost && !caveats.Has(o.caveats, caveats.LostWrites)
 	return isShown && !o.limits.Withholds(declare.WritesLost, 0)
 }
 

@@ -51,6 +51,9 @@ type evidence struct {
 
 	// OfSuccesses has the latencies of the successful operations, by the names of those of all operations.
 	OfSuccesses map[string]float64 `json:"of_successes,omitempty"`
+
+	// Optimistic has the values of the metrics that the run's point withholds; see scenario.Outcome.Optimistic.
+	Optimistic map[string]float64 `json:"optimistic,omitempty"`
 }
 
 func evidenceOf(o *scenario.Outcome, notes []caveats.Note) evidence {
@@ -67,6 +70,7 @@ func evidenceOf(o *scenario.Outcome, notes []caveats.Note) evidence {
 		OnlyIdleCuts: o.Outages().OnlyIdleCuts,
 		Unanswered:   o.Outages().LongestUnanswered(o.Plan.Scenario.Layout()).Seconds(),
 		Faultless:    len(o.Plan.Happened()) == 0,
+		Optimistic:   o.Optimistic(),
 	}
 	e.addLatencies(o.Measures)
 	if in.Progress != nil {

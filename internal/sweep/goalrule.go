@@ -45,6 +45,10 @@ func (w *Swept) checkDamage(f *goal.Finding, g sweptGoal, point int, e runs.Esti
 	case name == meter.StaleName && wantsNone && e.Value > 0: // what was seen is not zero, however wide the interval
 		f.Judgment = goal.Missed
 		f.Why = ""
+	case name == meter.StaleName && wantsNone && math.IsNaN(e.Value) && w.caveats.about(caveats.StaleReads, point) > 0:
+		f.Judgment = goal.Missed // the point withholds the share, but what was seen is not zero
+		f.Value = "unknown"
+		f.Why = "some runs had stale reads"
 	case isLoss(name) && wantsNone && f.Judgment != goal.Missed && w.caveats.about(caveats.LostWrites, point) > 0:
 		f.Judgment = goal.Missed
 		f.Why = "some runs lost acknowledged writes"

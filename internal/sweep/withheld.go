@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/analysis/goal"
 	"lightcone/internal/analysis/metrics"
 	"lightcone/internal/analysis/unmodeled"
@@ -38,6 +39,12 @@ func (r *record) remove(names map[string]bool) {
 		if !names[v.Name] {
 			continue
 		}
+		if v.Value != nil {
+			if r.Evidence.Optimistic == nil {
+				r.Evidence.Optimistic = map[string]float64{}
+			}
+			r.Evidence.Optimistic[v.Name] = *v.Value
+		}
 		r.Values[i] = recordValue{Name: v.Name, Unit: v.Unit, Kind: v.Kind}
 		delete(r.Lengths, v.Name)
 		for _, h := range r.Histograms {
@@ -53,12 +60,71 @@ func (w *Swept) checkFarOff(f *goal.Finding, g sweptGoal, point int, e runs.Esti
 	if f.Judgment != goal.Undecided || !w.limits[point].FarOff || n.Kind == "" || n.Kind == metrics.Damage {
 		return
 	}
-	switch {
-	case math.IsNaN(e.Value):
+	b := g.bounds[point]
+	f.Why = goal.LongerFailovers + " may be most of the outage; " + unmodeled.AskGenericModel
+	if math.IsNaN(e.Value) {
 		f.Value = "unknown"
-		f.Why = goal.LongerFailovers + " may be most of the outage; " + unmodeled.AskGenericModel
-	case g.IsObjective() && e.N > 1: // the judge checks each run's outage, both with the margin and without it
+	}
+	if best := w.bestCase(g, point); b.Judge(best, best) == goal.Missed {
+		f.Judgment = goal.Missed
+		f.Value = "at best " + w.claimOf(g, point).Text(best)
+		f.Basis = ""
+		f.Distance = b.Distance(best)
+		f.Why = ""
+	}
+	if n.Form == metrics.Length && b.Upper && w.boundsOutages(g, point, e) {
 		f.Judgment = goal.Met
 		f.Why = ""
 	}
+}
+
+// bestCase returns the best value that any run of a point withholds, or NaN if the runs do not bound the real value.
+func (w *Swept) bestCase(g sweptGoal, point int) float64 {
+	name := w.Table.Measures[g.metric].Name
+	b := g.bounds[point]
+	// A longer failover makes neither of these easier to get.
+	about := w.aspectOf(g, point)
+	n := w.natureOf(g)
+	asksForService := n.Kind == metrics.OutageTime && about == caveats.Service && (n.Form != metrics.BadShare || b.Upper)
+	asksForSpeed := n.Kind == metrics.Latency && b.Upper
+	if !asksForService && !asksForSpeed || !w.hasEnoughRuns(point) {
+		return math.NaN()
+	}
+	var values []float64
+	for _, run := range w.evidence[point] {
+		value, ok := run.Optimistic[name]
+		if !ok {
+			return math.NaN()
+		}
+		values = append(values, value)
+	}
+	if b.Upper {
+		return slices.Min(values)
+	}
+	return slices.Max(values)
+}
+
+// boundsOutages reports whether the runs of a point meet an upper bound on a length, of which they give only lower bounds.
+func (w *Swept) boundsOutages(g sweptGoal, point int, e runs.Estimate) bool {
+	if math.IsNaN(e.Value) || w.runsWith(point, func(run evidence) bool { return run.EndsDown }) > 0 { // no margin bounds such an outage
+		return false
+	}
+	if g.IsObjective() { // the judge checks each run's outage, both with the margin and without it
+		return e.N > 1
+	}
+	for i, run := range w.valuesAt(point, g.metric) {
+		longest := run.Value + w.evidence[point][i].Margin
+		if g.bounds[point].Judge(longest, longest) != goal.Met {
+			return false
+		}
+	}
+	return w.hasEnoughRuns(point)
+}
+
+// hasEnoughRuns reports whether a point's runs decide a goal on their mean if they all agree.
+func (w *Swept) hasEnoughRuns(point int) bool {
+	if w.Table.Random(point) {
+		return len(w.Table.At(point)) >= runs.FewEqual
+	}
+	return len(w.Table.At(point)) > 1
 }

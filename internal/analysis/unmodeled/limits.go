@@ -4,6 +4,7 @@ import (
 	"math"
 
 	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/analysis/meter"
 	"lightcone/internal/analysis/metrics"
 	"lightcone/protocols/declare"
 )
@@ -43,7 +44,10 @@ func (l Limits) With(other Limits) Limits {
 func (l Limits) Restricts(metric string) bool {
 	switch metrics.NatureOf(metric).Kind {
 	case "":
-		return false
+		// These two have no kind, but follow the availability.
+		if metric != meter.RetriedName && metric != meter.EndedName {
+			return false
+		}
 	case metrics.Damage:
 		return l.NotModeled || l.Unsynced
 	}
