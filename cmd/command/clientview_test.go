@@ -15,6 +15,7 @@ import (
 
 	"lightcone/experiments"
 	"lightcone/internal/sweep"
+	"lightcone/internal/sweep/batch"
 )
 
 // summaryOfLine runs a command with --json.
@@ -51,6 +52,19 @@ func TestComparisonUnderAFaultHasTheLongestWait(t *testing.T) {
 	calm := summaryOfLine(t, line+"--metric latency_p50 --out calm")
 	require.Nil(t, waitsOf(calm))
 	require.NotContains(t, calm.Files, "calm/latency-over-time.svg")
+}
+
+// With few requests, the crash meets one in only some of the runs.
+func TestWaitInSomeRunsQualifiesTheLackOfAnOutage(t *testing.T) {
+	inEmptyDir(t)
+	const timeout = 250 // ms
+	sum := summaryOfLine(t, fmt.Sprintf("compare quorum raft --duration 4s --seeds 6 --crash 0@3s --set clients.rate=2/s --set clients.timeout=%dms", timeout))
+	_, mean, isSaid := strings.Cut(sum.Brief.Answer, "longest wait averages ")
+	require.True(t, isSaid, sum.Brief.Answer)
+	var wait float64
+	_, err := fmt.Sscanf(mean, "%f ms", &wait)
+	require.NoError(t, err)
+	require.Less(t, wait, float64(timeout))
 }
 
 // A write from the far site takes one round trip to the others if that site leads, and so does a write from a near site, plus
@@ -170,6 +184,67 @@ func TestMistakeInAPlotIsFoundBeforeTheRuns(t *testing.T) {
 	write("hints_kept") // only the second protocol has it
 	code, _, stderr = lightcone(t, "sweep", "two.yaml", "--out", "two")
 	require.Equal(t, exitPass, code, stderr)
+}
+
+func TestRefusedSweepLeavesItsFolderFree(t *testing.T) {
+	inEmptyDir(t)
+	code, _, _ := lightcone(t, "sweep", "small.yaml", "--yes", "--seeds", "2", "--metric", "ronds")
+	require.Equal(t, exitUsage, code)
+	sum := summaryOfLine(t, "sweep small.yaml --yes --seeds 2 --metric rounds")
+	require.Equal(t, filepath.Join("out", "small"), filepath.Dir(sum.Files[0]))
+}
+
+func TestInterruptedSweepResumesAfterAnEditOfItsPlot(t *testing.T) {
+	inEmptyDir(t)
+	write := func(plot string) {
+		text := sweepOfTwoProtocols + "metrics: [latency_p50]\nplot: [{x: loss, by: protocol, " + plot + "}]\n"
+		require.NoError(t, os.WriteFile("two.yaml", []byte(text), 0o644))
+	}
+	write("y: latency_p50")
+	s, err := sweep.New(experiments.Catalog(), "two.yaml", sweep.Options{})
+	require.NoError(t, err)
+	folder := "out/two-" + s.Key()[:6]
+
+	// The saved runs of the last point have a mark, which only a resumed sweep can report.
+	const mark = 1e9
+	task := s.Task()
+	run := task.Run
+	task.Run = func(j batch.Job) ([]byte, error) {
+		record, err := run(j)
+		if j.Point == task.Points-1 {
+			record = regexp.MustCompile(`"events":\d+`).ReplaceAll(record, fmt.Appendf(nil, `"events":%d`, int(mark)))
+		}
+		return record, err
+	}
+	_, err = batch.Run(t.Context(), folder+".partial", task, batch.Options{})
+	require.NoError(t, err)
+
+	write("y: latency_p500")
+	_, _, stderr := lightcone(t, "sweep", "two.yaml", "--out", folder)
+	require.Contains(t, stderr, "which no run measures")
+
+	// Only the second protocol has this metric, so the first run is the same as before, but the others have not kept it.
+	write("y: hints_kept")
+	_, _, stderr = lightcone(t, "sweep", "two.yaml", "--out", folder)
+	require.Contains(t, stderr, "holds the runs of a different sweep")
+	require.Less(t, float64(summaryOfLine(t, "sweep two.yaml").Events), mark)
+
+	write("y: latency_p50, log: y")
+	require.Greater(t, float64(summaryOfLine(t, "sweep two.yaml").Events), mark)
+	require.NoDirExists(t, folder+".partial")
+}
+
+// Without local events, every action is a send, even if the run ends before the disk lets its message leave.
+func TestSendThatWaitsForTheDiskIsNoLocalEvent(t *testing.T) {
+	inEmptyDir(t)
+	const line = "run lamport --set params.durable=true --set disk.latency=15ms --set params.local-share="
+	for _, flags := range []string{"0", "0 --crash n2"} {
+		_, out, _ := lightcone(t, strings.Fields(line+flags)...)
+		require.Contains(t, out, "a send that waits for the disk")
+		require.NotRegexp(t, `local +\d`, out)
+	}
+	_, out, _ := lightcone(t, strings.Fields(line+"1")...)
+	require.Regexp(t, `local +1`, out)
 }
 
 // The rules of Lamport's clocks and of vector clocks give the timestamps from the actions alone.

@@ -33,15 +33,13 @@ func (s *Sweep) Key() string { return s.keyOf(s.Scenario.Source()) }
 
 // runsKey is like Key, but leaves out the section plot, so that an edit of a plot costs no finished run.
 func (s *Sweep) runsKey() string {
-	c := s.Scenario
-	if len(c.Plot) == 0 {
-		return s.Key()
+	text, err := document.Rewritten(StudyFile, s.Scenario.Source(), []string{"plot=null"})
+	if err != nil {
+		return ""
 	}
-	text, err := c.Catalog().Rewritten(nil, StudyFile, c.Source(), []string{"plot=null"}, false)
-	if err != nil { // the text cannot be read by itself
-		return s.Key()
-	}
-	return s.keyOf(text)
+	// A plot adds to the metrics that the runs keep. The first run would not reveal one that only other points have.
+	kept := slices.Sorted(slices.Values(s.wanted()))
+	return s.keyOf(text + "\n" + strings.Join(kept, "\n"))
 }
 
 func (s *Sweep) keyOf(source string) string {
@@ -139,6 +137,10 @@ func (s *Sweep) run(j batch.Job) ([]byte, error) {
 	}
 	return s.runSeed(j.Point, s.Seeds().First+uint64(j.Replication))
 }
+
+// IsRefused reports whether the first run has shown a mistake in the sweep, so that it has made no runs. It must not be called
+// during the runs.
+func (s *Sweep) IsRefused() bool { return s.refused != nil }
 
 // firstRun executes the first point with the first seed, and validates the metric names.
 func (s *Sweep) firstRun() ([]byte, error) {

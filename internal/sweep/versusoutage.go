@@ -106,7 +106,9 @@ func (w *Swept) waitsDespite(spared []int) string {
 		if err != nil || at.Clients == nil || !slices.Contains(spared, p) {
 			return false
 		}
-		return t.means[p].Value >= meter.Milliseconds(time.Duration(at.Clients.Timeout))
+		// The mean is below the timeout if the fault meets a request in only some of the runs.
+		timeout := meter.Milliseconds(time.Duration(at.Clients.Timeout))
+		return slices.ContainsFunc(w.Table.Values(p, t.metric), func(wait float64) bool { return wait >= timeout })
 	})
 	switch {
 	case len(waiting) == 0:

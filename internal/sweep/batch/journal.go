@@ -94,6 +94,12 @@ func HoldsOtherTask(dir string, t Task) bool {
 	return err == nil && !kept.serve(t)
 }
 
+// HoldsTask reports whether a work directory has a journal that [Run] would resume.
+func HoldsTask(dir string, t Task) bool {
+	kept, err := readRuns(filepath.Join(dir, journalFile))
+	return err == nil && kept.serve(t)
+}
+
 // cleaned rewrites a journal without its unreadable lines.
 func cleaned(name, fresh string, kept runs) (runs, error) {
 	if err := writeRuns(name, fresh, kept.header, kept.entries, false); err != nil {

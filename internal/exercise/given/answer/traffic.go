@@ -1,6 +1,7 @@
 package answer
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -23,8 +24,17 @@ func OfTraffic(t *trace.Trace) Answer {
 	a := Answer{Heading: "Events and their timestamps", Columns: []string{"time", "node", "action", "timestamp"}}
 	senders := map[sim.NodeID]sim.NodeID{} // by receiver, while it handles the message
 	handling := 0                          // the index of the latest timer's record
+	// A message waits for its sender's writes. If one never ends, the trace cannot tell a send from a local event.
+	isStuck := map[sim.NodeID]bool{}
 	for i := range t.Events {
 		switch e := &t.Events[i]; e.Kind {
+		case sim.Persist:
+			endsWrite := func(later trace.Event) bool { return later.Kind == sim.Durable && later.Link == e.ID }
+			if !slices.ContainsFunc(t.Events[i:], endsWrite) {
+				isStuck[e.Node] = true
+			}
+		case sim.Recovered:
+			delete(isStuck, e.Node)
 		case sim.Deliver:
 			senders[e.To] = e.From
 		case sim.Timeout:
@@ -36,6 +46,8 @@ func OfTraffic(t *trace.Trace) Answer {
 				action = "receive from " + from.String()
 			} else if to := receiverOf(e, t.Events[handling:]); to != sim.Nobody {
 				action = "send to " + to.String()
+			} else if isStuck[e.Node] {
+				action = "local, or a send that waits for the disk"
 			}
 			stamp := strings.TrimSuffix(stampOf(e), "@"+e.Node.String()) // the row has the node of a Lamport timestamp
 			at := time.Duration(readable.Round(float64(e.Time), timeDigits))
