@@ -54,6 +54,18 @@ func TestComparisonUnderAFaultHasTheLongestWait(t *testing.T) {
 	require.NotContains(t, calm.Files, "calm/latency-over-time.svg")
 }
 
+// The clients of an isolated leader wait for their timeout, which ends after the run. Their next attempt succeeds if a majority is left.
+func TestPlotOfLatencyHasFailuresOnlyIfTheTableHas(t *testing.T) {
+	inEmptyDir(t)
+	const line = "compare raft quorum --duration 4s --seeds 2 --set clients.timeout=1s --metric error_rate "
+	for fault, fails := range map[string]bool{"--isolate leader@2500ms": false, "--crash 0@2s --crash 1@2s": true} {
+		summaryOfLine(t, line+fault+" --fresh --out plotted")
+		plot, err := os.ReadFile("plotted/latency-over-time.svg")
+		require.NoError(t, err)
+		require.Equal(t, fails, strings.Contains(string(plot), "failed or unanswered"), fault)
+	}
+}
+
 // With few requests, the crash meets one in only some of the runs.
 func TestWaitInSomeRunsQualifiesTheLackOfAnOutage(t *testing.T) {
 	inEmptyDir(t)

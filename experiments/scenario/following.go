@@ -11,6 +11,7 @@ import (
 	"lightcone/models/fault"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
+	"lightcone/sim/check"
 	"lightcone/sim/measure"
 )
 
@@ -37,8 +38,14 @@ func (p *Plan) faultsToFollow() followup.Faults {
 	}}
 }
 
-// Waits returns how long the client of each operation in the history waited, for lightcone's own packages.
-func (o *Outcome) Waits() []kv.Wait { return o.waits }
+// Waits returns the operations as the metrics count them, and how long the client of each waited, for lightcone's own packages.
+// Unlike History, it has the outcomes that came after the end of the run.
+func (o *Outcome) Waits() (check.History, []kv.Wait) {
+	if o.followed != nil {
+		return o.followed, o.waits
+	}
+	return o.History, o.waits
+}
 
 // follow continues the world until the clients' pending operations have ended, and updates the metrics that depend on
 // their outcomes. It must come after everything else that reads the world.
@@ -52,6 +59,7 @@ func (r *running) follow(w *sim.World, o *Outcome) {
 	if !ok {
 		return
 	}
+	o.followed = h
 	o.waits = waits
 	measured := measure.Span{From: sim.Time(p.Scenario.WarmUp), To: o.Result.Now}
 	seen := meter.SeenUntil(h, waits, p.Config.Nodes, measured, p.Scenario.Clients.patience())

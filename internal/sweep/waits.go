@@ -30,7 +30,7 @@ func waitsOf(o *scenario.Outcome) *waitsRecord {
 	s := o.Plan.Scenario
 	r := &waitsRecord{From: seconds(sim.Time(s.WarmUp)), To: seconds(o.Result.Now)}
 	r.Marks = marksOf(o, sim.Time(s.WarmUp), o.Result.Now)
-	waits := o.Waits()
+	history, waits := o.Waits()
 	if len(waits) == 0 || len(r.Marks) == 0 || r.To <= r.From {
 		return nil
 	}
@@ -38,8 +38,8 @@ func waitsOf(o *scenario.Outcome) *waitsRecord {
 		isInFlight := (w.UnderWay || w.Until > o.Result.Now) && w.Length() < time.Duration(s.Clients.Timeout)
 		one := wait{seconds(w.From), w.Length().Seconds()}
 		switch {
-		case o.History[i].Invoke < sim.Time(s.WarmUp):
-		case o.History[i].Outcome == check.OK:
+		case history[i].Invoke < sim.Time(s.WarmUp):
+		case history[i].Outcome == check.OK:
 			r.Succeeded = append(r.Succeeded, one)
 		case !isInFlight:
 			r.Failed = append(r.Failed, one)
