@@ -112,7 +112,7 @@ func (p *point) neverRejoins() bool { return p.instance.Assumes.Excludes&declare
 // store says when it serves.
 func (e *enumeration) readStarts() error {
 	sets := []string{"checks=[]", "clients.start=" + amount.Short(e.pace.start)}
-	if e.declaresService() {
+	if e.declaresService() && !e.confinesClients() {
 		sets[1] = "clients=null"
 	}
 	// The user's own placement holds, and not that of the cases.
@@ -135,6 +135,9 @@ func (e *enumeration) readStarts() error {
 	}
 	return nil
 }
+
+// confinesClients reports whether the service is up only while the clients of each site have a server of their own.
+func (p *point) confinesClients() bool { return p.calm.Clients.Near && p.instance.Covers != nil }
 
 // transferTo returns the fault that moves the leader to a server once, before the clients start.
 func (p *point) transferTo(node int) string {
@@ -204,6 +207,11 @@ func (r pathRunner) runWith(replication int, length time.Duration) ([]step, erro
 	periods := make([]measure.Span, len(sets))
 	needsRepair := make([]bool, len(sets))
 	var faults fault.Plan
+	if r.confinesClients() { // only the sites of the clients matter, and their requests would slow the run
+		for client := len(r.layout.Servers); client < plan.Config.Nodes; client++ {
+			faults = append(faults, sim.At{Action: sim.Crash{Node: sim.NodeID(client)}})
+		}
+	}
 	var down serverSet
 	at := sim.Time(r.pace.faultAt(seed))
 	for i, next := range sets {
@@ -217,7 +225,6 @@ func (r pathRunner) runWith(replication int, length time.Duration) ([]step, erro
 	}
 	plan.Config.Faults = append(plan.Config.Faults, faults.Schedule())
 	plan.Config.Until = at
-	track := r.trackSites(plan)
 
 	o, err := plan.Execute(scenario.Execution{Lean: true, Watch: r.watch})
 	if err != nil {
@@ -226,39 +233,12 @@ func (r pathRunner) runWith(replication int, length time.Duration) ([]step, erro
 	if o.Result.Now < at {
 		return nil, fmt.Errorf("lightcone: a run for the downtime of %s ended early: %w", r.given.Name, o.Result.Err)
 	}
-	served := o.Served
-	if track != nil {
-		served = track.Report(at)
-	}
 	steps := make([]step, len(sets))
 	for i, period := range periods {
-		steps[i] = r.stepIn(served, period)
+		steps[i] = r.stepIn(o.Served, period)
 		steps[i].needsRepair = needsRepair[i]
 	}
 	return steps, nil
-}
-
-// trackSites measures when the clients of every site have a server that serves. It returns nil unless they use only their own
-// site's servers, and no leader can take their requests from there.
-func (r pathRunner) trackSites(plan *scenario.Plan) *measure.Track {
-	in := plan.Instance
-	if !r.calm.Clients.Near || in.ServesAt == nil || r.calm.Declaration().LeadingRole() != "" {
-		return nil
-	}
-	var contacts [][]int // by site
-	for _, site := range r.clientSites() {
-		if servers := r.layout.ServersIn(site); len(servers) > 0 { // other clients use all servers
-			contacts = append(contacts, servers)
-		}
-	}
-	track := &measure.Track{Servers: len(r.layout.Servers)}
-	track.Serving = func(v sim.View) bool {
-		serves := func(node int) bool { return in.ServesAt(v, sim.NodeID(node)) }
-		isUnserved := func(servers []int) bool { return !slices.ContainsFunc(servers, serves) }
-		return in.Available(v, track.Servers) && !slices.ContainsFunc(contacts, isUnserved)
-	}
-	attach(track, plan, "at every site")
-	return track
 }
 
 // diagnosis is the action that asks the protocol whether its service needs a repair.
