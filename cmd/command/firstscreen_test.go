@@ -153,7 +153,7 @@ func TestAComparisonIsOneTable(t *testing.T) {
 	// The lone server is down for 5 s of the 28 that count, a failover takes about a timeout of 200 ms, and a quorum needs none.
 	require.InDeltaSlice(t, []float64{5, 0.2, 0, 0.2}, rowOf(t, out, "longest outage"), 0.06)
 	require.InDelta(t, 100*(1-5.0/28), rowOf(t, out, "availability by time")[0], 0.01)
-	require.Regexp(t, `the longest outage averages 5\S* s with single, .* and there is none with quorum\.`, strings.Join(strings.Fields(out), " "))
+	require.Regexp(t, `the longest outage averages 5\S* s with single, .* and there is none with quorum, but its clients. longest wait averages`, strings.Join(strings.Fields(out), " "))
 	// The clients are written in full, so those that wait for a failover open their sessions inside operations.
 	require.Equal(t, strings.Count(out, "includes opening sessions"), strings.Count(out, "warning"), out)
 	require.FileExists(t, "a/timeline.svg")

@@ -206,8 +206,11 @@ func TestGoalsOfADiagram(t *testing.T) {
 func TestGoalOnErrorsSaysThatRetriesHideTimeouts(t *testing.T) {
 	inEmptyDir(t)
 	for timeout, isRetried := range map[string]bool{"100ms": true, "2s": false} {
-		_, s := goalSweep(t, "sweep", "kv", "--latency", "quantiles(p50=20ms,p99=200ms)", "--set", "clients.timeout="+timeout,
-			"--duration", "20s", "--seeds", "3", "--metric", "latency_p50", "--goal", "error_rate<10%")
+		args := strings.Fields("sweep kv --latency quantiles(p50=20ms,p99=200ms) --duration 20s --seeds 3 " +
+			"--metric latency_p50 --goal error_rate<10% --set clients.timeout=" + timeout)
+		_, s := goalSweep(t, args...)
 		require.Equal(t, isRetried, strings.Contains(s.Goal.Line, "only if it failed after all retries"), s.Goal.Line)
+		_, out, _ := lightcone(t, args...)
+		require.Equal(t, isRetried, strings.Contains(out, "operations retried"), out)
 	}
 }

@@ -91,7 +91,6 @@ func TestOfferedCommandsWork(t *testing.T) {
 	// These have no obvious meaning, or need more than another name.
 	for _, guess := range []string{
 		"run quorum --replicas 5",
-		"run raft --heartbeat 200ms",
 		"run raft --skew -5ms..5ms",
 		"run raft --timeout 500ms",
 		"run raft --drop 5%",

@@ -73,7 +73,7 @@ func TestStoreWithoutServesAtIsNotRankedByAvailability(t *testing.T) {
 	inEmptyDir(t)
 	out := withStores(t, "compare hermes store raft --crash leader --duration 6s --seeds 5", storeWithHelper(), store.Store.Protocol())
 	require.Contains(t, out, "Availability by time is not compared for hermes")
-	require.Regexp(t, `outage averages [\d.]+ m?s with raft, and there is none with store\.`, strings.Join(strings.Fields(out), " "))
+	require.Regexp(t, `outage averages [\d.]+ m?s with raft, and there is none with store, but`, strings.Join(strings.Fields(out), " "))
 }
 
 func TestOwnCommandPrintsNoResultsOfEarlierCode(t *testing.T) {

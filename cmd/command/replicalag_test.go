@@ -88,7 +88,8 @@ func TestStressCountsWritesLostToStalePromotion(t *testing.T) {
 		for _, name := range []string{"successor-fails", "crash-in-rolling-restart"} {
 			row := further[slices.IndexFunc(further, func(row *deployment.FurtherRow) bool { return row.Name == name })]
 			require.NotEqual(t, deployment.Violation, row.Harm, "%s: %s", arguments, name)
-			require.Equal(t, promotes, row.LostWrites > 0, "%s: %s: only a promotion discards the latest writes", arguments, name)
+			// Either a promotion discards the latest writes, or their only copy is on the server that stays down.
+			require.Positive(t, row.LostWrites, "%s: %s", arguments, name)
 			require.Equal(t, promotes, row.Harm != deployment.Down, "%s: %s", arguments, name)
 		}
 	}

@@ -64,7 +64,8 @@ func TestCommandsOfTheREADMEFitTheTerminal(t *testing.T) {
 	require.GreaterOrEqual(t, len(commands), 3)
 	for _, command := range commands {
 		out := requireFits(t, string(command[1]))
-		require.LessOrEqual(t, lineCount(out), screenLines, out)
+		_, belowTitle, _ := strings.Cut(out, "\n") // the title only repeats the command
+		require.LessOrEqual(t, lineCount(belowTitle), screenLines, out)
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"lightcone/cmd/internal/cli"
+	"lightcone/internal/analysis/meter"
 	"lightcone/internal/input/document"
 	"lightcone/internal/sweep"
 	tables "lightcone/internal/sweep/runs"
@@ -119,8 +120,9 @@ func briefStatistics(s *sweep.Summary) []statistic {
 		replaces := func(other statistic) bool {
 			return other.metric == st.metric && other.name != mean && other.isEverywhere(s)
 		}
+		isOptional := choose || st.metric.Name == meter.RetriedName // a sweep keeps that metric without being asked
 		switch {
-		case choose && !slices.Contains(s.Leading, st.metric.Name):
+		case isOptional && !slices.Contains(s.Leading, st.metric.Name):
 		case !st.isEverywhere(s):
 		case st.name == mean && slices.ContainsFunc(all, replaces) && !slices.ContainsFunc(s.Expectations, st.has):
 		default:

@@ -75,14 +75,11 @@ func (o *Outcome) deadService(links *outage.Links, end sim.View) []caveats.Note 
 }
 
 // unservedSites returns the notes on the sites whose clients got nothing while others were served.
-func (o *Outcome) unservedSites(service *outage.Service) (list []caveats.Note) {
-	if service.View == nil {
+func (o *Outcome) unservedSites(service *outage.Service) []caveats.Note {
+	if service.View == nil || o.outages.Unserved == nil {
 		return nil
 	}
-	for _, site := range o.outages.Unserved {
-		list = append(list, service.Unserved(site, o.Plan.Scenario.Layout()))
-	}
-	return list
+	return service.Unserved(o.Plan.Scenario.Layout())
 }
 
 // recordLack asks the protocol for the cause of a final outage, unless a warning has one. A store that still serves its reads or

@@ -6,6 +6,7 @@ import (
 
 	"lightcone/experiments/scenario"
 	"lightcone/internal/analysis/caveats"
+	"lightcone/internal/analysis/meter"
 	"lightcone/internal/draw/runreport"
 	"lightcone/internal/studies/accepted"
 	"lightcone/internal/sweep/effect"
@@ -37,7 +38,8 @@ func (w *Swept) brief(comparison *Comparison) *Brief {
 			continue
 		}
 		effects := effect.Of(w.Table, metric)
-		if strength := t.strength(effects); strength > strongest {
+		onlyExplains := w.isRetries(metric) && strongest > 0 // the answer is what the retries do to the other metrics
+		if strength := t.strength(effects); strength > strongest && !onlyExplains {
 			b.Answer = t.conclusion(effects)
 			strongest = strength
 		}
@@ -80,11 +82,15 @@ func (w *Swept) studyAnswer() string {
 
 // tabulated returns the metrics in the sweep's default table: all if there are few, and otherwise those that lead.
 func (w *Swept) tabulated() []int {
-	if len(w.Table.Measures) <= mostImportant {
-		return w.order()
+	leading := w.leading()
+	all := slices.DeleteFunc(w.order(), func(metric int) bool { return w.isRetries(metric) && !slices.Contains(leading, metric) })
+	if len(all) <= mostImportant {
+		return all
 	}
-	return w.leading()
+	return leading
 }
+
+func (w *Swept) isRetries(metric int) bool { return w.Table.Measures[metric].Name == meter.RetriedName }
 
 // strength says how much there is to conclude about a metric: 2 if the runs show an effect, 1 if the means differ, and else 0.
 func (t *telling) strength(effects []effect.Effect) int {

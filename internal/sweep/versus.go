@@ -106,11 +106,27 @@ func (w *Swept) differingFacts() (rows [][]string, haveClients bool) {
 	}
 	for i, fact := range setups[0] {
 		if !isShared(setups, i) && fact.Topic != "caveat" { // a sentence is too long for a cell, so the setup lines have it
-			rows = append(rows, w.tableRow(fact.Topic, func(p int) string { return cmp.Or(setups[p][i].Text, "-") }))
+			rows = append(rows, withSharedTime(w.tableRow(fact.Topic, func(p int) string { return cmp.Or(setups[p][i].Text, "-") })))
 		}
 	}
 	lacksClients := func(setup []scenario.Fact) bool { return slices.Contains(setup, scenario.Fact{Topic: "clients"}) }
 	return rows, !slices.ContainsFunc(setups, lacksClients)
+}
+
+// withSharedTime moves the time into the heading of the row of faults, if each case has one fault at the same time.
+func withSharedTime(row []string) []string {
+	heading, cells := row[0], row[1:]
+	_, when, hasTime := strings.Cut(cells[0], " at ")
+	suffix := " at " + when
+	differs := func(cell string) bool { return strings.Contains(cell, ";") || !strings.HasSuffix(cell, suffix) }
+	if heading != "faults" || !hasTime || slices.ContainsFunc(cells, differs) {
+		return row
+	}
+	short := []string{"fault" + suffix}
+	for _, cell := range cells {
+		short = append(short, strings.TrimSuffix(cell, suffix))
+	}
+	return short
 }
 
 // promises says which cases are linearizable if some are not, since better figures may come from a weaker promise.

@@ -76,7 +76,10 @@ func (c *Env) PrintSetup(lines, choices []string, verbose bool) {
 		lines = lines[1:]
 	}
 	shown := facts
-	const longest = 3*pipeWidth - 20 // three lines, which break between words
+	longest := 3*pipeWidth - 20 // three lines, which break between words
+	if len(lines) > 2 {         // sites, round trips and faults already push the results down
+		longest = 2*pipeWidth - 10
+	}
 	for n := len(facts) - 1; !verbose && n > 0 && Width(strings.Join(shown, "; ")) > longest; n-- {
 		shown = prose.Truncated(facts, n)
 	}
