@@ -30,7 +30,7 @@ func (w *Swept) brief(comparison *Comparison) *Brief {
 	}
 	b.Legend = w.leaderAdvice(w.tabulated())
 	showsOutages := false
-	strongest := -1
+	strongest := -1.0
 	for _, metric := range w.tabulated() {
 		showsOutages = showsOutages || noOutageIn[w.Table.Measures[metric].Name] != nil
 		t := w.telling(metric)
@@ -38,8 +38,11 @@ func (w *Swept) brief(comparison *Comparison) *Brief {
 			continue
 		}
 		effects := effect.Of(w.Table, metric)
-		onlyExplains := w.isRetries(metric) && strongest > 0 // the answer is what the retries do to the other metrics
-		if strength := t.strength(effects); strength > strongest && !onlyExplains {
+		strength := float64(t.strength(effects))
+		if isFirst := strongest < 0; w.isRetries(metric) && !isFirst {
+			strength = min(strength, 0.5) // what the retries do to any other metric is a better answer
+		}
+		if strength > strongest {
 			b.Answer = t.conclusion(effects)
 			strongest = strength
 		}
