@@ -28,10 +28,11 @@ func (w *Swept) brief(comparison *Comparison) *Brief {
 			b.Choices[i] += w.Sweep.columnsWith(choice)
 		}
 	}
-	b.Legend = w.leaderAdvice(w.tabulated())
+	tabulated := w.tabulated()
+	b.Legend = w.leaderAdvice(tabulated)
 	showsOutages := false
 	strongest := -1.0
-	for _, metric := range w.tabulated() {
+	for _, metric := range tabulated {
 		showsOutages = showsOutages || noOutageIn[w.Table.Measures[metric].Name] != nil
 		t := w.telling(metric)
 		if len(t.points) == 0 {

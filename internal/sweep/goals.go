@@ -83,10 +83,7 @@ func (w *Swept) checkGoals() error {
 		}
 	}
 	answer := goal.Decide(written, points, "setting")
-	for _, sentence := range w.otherMeanings(answer.Point) {
-		answer.Line += " " + sentence
-	}
-	if sentence := w.hiddenByRetries(answer.Point); sentence != "" {
+	for _, sentence := range slices.Concat(w.otherMeanings(answer.Point), w.hiddenByRetries(answer.Point)) {
 		answer.Line += " " + sentence
 	}
 	w.answer = &answer
@@ -95,18 +92,18 @@ func (w *Swept) checkGoals() error {
 
 // hiddenByRetries returns a sentence if a goal bounds the errors, and many operations at a point were retried. Such a goal may be
 // met although the first attempts often time out.
-func (w *Swept) hiddenByRetries(point int) string {
+func (w *Swept) hiddenByRetries(point int) []string {
 	ofErrors := []string{meter.ErrorRateName, meter.AvailabilityName, meter.ReadsName, meter.WritesName}
 	boundsErrors := func(g sweptGoal) bool { return slices.Contains(ofErrors, w.Table.Measures[g.metric].Name) }
 	if !slices.ContainsFunc(w.goals, boundsErrors) {
-		return ""
+		return nil
 	}
 	for _, metric := range w.measured([]string{meter.RetriedName}) {
 		if retried := w.Table.Cell(point, metric).Mean.Value; retried > meter.ManyRetried {
-			return "An operation counts as an error only if it failed after all retries; " + readable.Percent(retried, 3) + " were retried."
+			return []string{"An operation counts as an error only if it failed after all retries; " + readable.Percent(retried, 3) + " were retried."}
 		}
 	}
-	return ""
+	return nil
 }
 
 // resolve finds the metric of a goal, and its bound at each point.
