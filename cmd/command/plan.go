@@ -18,6 +18,7 @@ import (
 	"lightcone/internal/input/document"
 	"lightcone/internal/sweep"
 	"lightcone/internal/sweep/batch"
+	"lightcone/internal/text/prose"
 )
 
 // planFile is the file that plan writes, and that run --shard and merge read.
@@ -91,7 +92,7 @@ func (c *command) planSweep(arg string, g gridFlags, dir string) error {
 	s.Watch = cli.MonitorMany(1) // the estimate executes runs
 	cost, err := estimate(s.Task(), e)
 	if err == nil && !g.yes {
-		err = allowed(s.Scenario.Name, e, cost, 1000)
+		err = allowed(s, cost, 1000)
 	}
 	if err == nil {
 		err = s.Check()
@@ -99,7 +100,11 @@ func (c *command) planSweep(arg string, g gridFlags, dir string) error {
 	if err != nil {
 		return err
 	}
-	return c.savePlan(dir, s.Plan().JSON(), s.Scenario.Name+"  "+extent(e), cost.time)
+	description := s.Scenario.Name + "  " + workOf(s)
+	if s.Searching() != "" { // a round needs the results of the one before
+		description += " for at most " + prose.Count(e.Points, "shard")
+	}
+	return c.savePlan(dir, s.Plan().JSON(), description, cost.time)
 }
 
 // checkPlanDir returns an error if dir holds a plan with another key. about describes the wanted plan.

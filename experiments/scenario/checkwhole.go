@@ -43,6 +43,7 @@ func (c *checker) items() {
 // names.
 func (c *checker) sweep() {
 	c.items()
+	c.searches()
 	for i := range c.Measure {
 		c.Measure[i] = meter.AlsoCalled(c.Measure[i])
 	}
@@ -65,6 +66,22 @@ func (c *checker) sweep() {
 	}
 	for i := range c.Plot {
 		c.held(c.Plot[i].Where, c.document.Get("plot").Items[i].Get("where"), document.Element("$.plot", i)+".where")
+	}
+}
+
+// searches checks the ranges that have no levels. A sweep can search one such range, and a hunt none.
+func (c *checker) searches() {
+	const wantLevels = "a list of levels, or a range with count or step"
+	for i, f := range c.Vary {
+		if first := c.Vary.Searched(); f.Search != nil && i != first {
+			got := "a second range to search, after " + c.Vary[first].Name
+			c.problems = append(c.problems, f.Key.Value.Problem(document.Member("$.vary", f.Name), got, wantLevels))
+		}
+	}
+	for _, f := range c.Swarm {
+		if f.Search != nil {
+			c.problems = append(c.problems, f.Key.Value.Problem(document.Member("$.swarm", f.Name), "neither count nor step", wantLevels))
+		}
 	}
 }
 

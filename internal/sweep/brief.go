@@ -22,7 +22,11 @@ type Brief struct {
 
 // brief selects from the findings. comparison is nil unless the sweep is one.
 func (w *Swept) brief(comparison *Comparison) *Brief {
-	b := &Brief{Choices: w.Sweep.ofFirstPoints((*scenario.Scenario).Choices)}
+	b := &Brief{Choices: w.Sweep.root().ofFirstPoints((*scenario.Scenario).Choices)}
+	if w.found != nil {
+		b.Caveats = w.found.Notes
+		return b
+	}
 	if comparison != nil {
 		for i, choice := range b.Choices {
 			b.Choices[i] += w.Sweep.columnsWith(choice)
@@ -78,11 +82,14 @@ type answeringStudy interface {
 
 // studyAnswer returns the study's own answer, or "".
 func (w *Swept) studyAnswer() string {
-	if study, ok := w.Sweep.Study.(answeringStudy); ok && w.Sweep.keyOutsideStudy() == "" {
+	if study, ok := w.Sweep.Study.(answeringStudy); ok && w.isAsStudied() {
 		return study.Answer(w)
 	}
 	return ""
 }
+
+// isAsStudied reports whether the results have the form that the study's own answer and plots expect.
+func (w *Swept) isAsStudied() bool { return w.found == nil && w.Sweep.keyOutsideStudy() == "" }
 
 // tabulated returns the metrics in the sweep's default table: all if there are few, and otherwise those that lead.
 func (w *Swept) tabulated() []int {

@@ -18,7 +18,7 @@ import (
 func (s *Sweep) points() document.Problems {
 	g := gathering{index: map[document.Problem]int{}}
 	check := func(i int) document.Problems { return s.point(i) }
-	for problems := range pool.InOrder(0, pool.UpTo(s.Scenario.Vary.Size()), check) {
+	for problems := range pool.InOrder(0, pool.UpTo(s.size()), check) {
 		g.add(problems)
 	}
 	return g.all()

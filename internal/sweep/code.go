@@ -22,7 +22,7 @@ func (s *Sweep) buildPoints() (all []scenario.Code, err error) {
 	if _, compiled := s.Scenario.System().(scenario.Compiled); !compiled {
 		return nil, nil
 	}
-	for i := range s.Scenario.Vary.Size() {
+	for i := range s.size() {
 		at, err := s.At(s.Point(i))
 		if err != nil {
 			return nil, err
@@ -42,6 +42,7 @@ func (s *Sweep) buildPoints() (all []scenario.Code, err error) {
 
 // code identifies the programs that the sweep runs. A plan records them, so merging its shards needs no source.
 func (s *Sweep) code() []scenario.Code {
+	s = s.root()
 	if s.programs.fromPlan {
 		return s.programs.planned
 	}
@@ -51,10 +52,11 @@ func (s *Sweep) code() []scenario.Code {
 
 // dataFiles returns the data files that the scenario or any point reads. In a large grid it looks at each level only once.
 func (s *Sweep) dataFiles() []scenario.Attachment {
+	s = s.root()
 	s.filesOnce.Do(func() {
 		s.files = s.Scenario.Files()
 		points := s.levelPoints()
-		if n := s.Scenario.Vary.Size(); n <= checkedPoints {
+		if n := s.size(); n <= checkedPoints {
 			points = slices.Collect(pool.UpTo(n))
 		}
 		for _, point := range points {

@@ -129,7 +129,7 @@ func (s *Sweep) expected(point int) (list []grid.Expectation, err error) {
 
 // keyOutsideStudy returns the key of an override, at any point, that the study does not accept, or "".
 func (s *Sweep) keyOutsideStudy() string {
-	for point := 0; s.Study != nil && point < s.Scenario.Vary.Size(); point++ {
+	for point := 0; s.Study != nil && point < s.size(); point++ {
 		if key := accepted.FirstOutside(s.Study.Name(), slices.Concat(s.Scenario.Set(), s.Point(point).Set)); key != "" {
 			return key
 		}

@@ -37,17 +37,21 @@ func (w *Swept) figures() (drawn []illustration, missing []string) {
 		built = append(built, attempt{figure: Figure{name, f}, err: err})
 	}
 	var own []Figure
-	if study, ok := w.Sweep.Study.(Study); ok && w.Sweep.keyOutsideStudy() == "" {
+	if study, ok := w.Sweep.Study.(Study); ok && w.isAsStudied() {
 		var err error
 		if own, err = fallback.Try(func() ([]Figure, error) { return study.Figures(w) }); err != nil {
 			failed("The study's plots", err)
 		}
 	}
 	plots := w.Sweep.Scenario.Plot
-	if len(plots) == 0 && len(own) == 0 {
+	goalPlots := w.goalPlots()
+	if w.found != nil {
+		add(limitFigureName, w.limitFigure)
+		goalPlots = nil
+	} else if len(plots) == 0 && len(own) == 0 {
 		plots = grid.PlotsFor(w.Table, w.Expectations, w.names(w.leading()))
 	}
-	for _, p := range w.goalPlots() {
+	for _, p := range goalPlots {
 		add(p.FileName(), func() (*figure.Figure, error) { return w.goalFigure(p) })
 		if len(w.Sweep.Scenario.Plot) == 0 { // a default plot would repeat it without the goal
 			plots = slices.DeleteFunc(plots, func(q grid.PlotSpec) bool { return q.Y == p.Y && q.Kind == p.Kind && q.Statistic == p.Statistic })

@@ -42,7 +42,7 @@ type Manifest struct {
 func (w *Swept) ResultFiles() ([]result.File, error) {
 	defer w.Table.Index()()
 	s := w.Sweep.Scenario
-	files := []result.File{{Name: StudyFile, Data: []byte(cmp.Or(w.Sweep.Rewritten, s.Source()))}}
+	files := []result.File{{Name: StudyFile, Data: []byte(cmp.Or(w.Sweep.root().Rewritten, s.Source()))}}
 	for _, a := range w.Sweep.dataFiles() {
 		files = append(files, result.File{Name: a.Name, Data: []byte(a.Text)})
 	}
@@ -90,7 +90,7 @@ func (w *Swept) manifest(files []result.File) Manifest {
 		}
 		m.Vary = append(m.Vary, text)
 	}
-	m.Rewritten = s.Rewritten != ""
+	m.Rewritten = s.root().Rewritten != ""
 	m.OlderRuns = w.older
 	m.Kinds = map[string]measure.Kind{}
 	for i, metric := range w.Table.Measures {

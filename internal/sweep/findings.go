@@ -26,6 +26,9 @@ const (
 func (w *Swept) findings() []string { return w.findingsOn(w.important()) }
 
 func (w *Swept) findingsOn(metrics []int) []string {
+	if w.found != nil { // the tests of effects pair the runs by seed, but the points of a search have different seeds
+		return w.found.Notes
+	}
 	var list []string
 	for _, m := range metrics {
 		if text := w.finding(m); text != "" {

@@ -25,7 +25,7 @@ func (w *Swept) ourChoice(g sweptGoal, point int, proposed goal.Judgment) string
 	}
 	setsDuration := func(set string) bool { return precedence.Path(set) == "duration" && set != "duration=null" }
 	// A point does not know that its scenario is a starter.
-	isDefault := w.Sweep.DefaultDuration || w.Sweep.Scenario.Question().Facts&metrics.OurDuration != 0
+	isDefault := w.Sweep.root().DefaultDuration || w.Sweep.Scenario.Question().Facts&metrics.OurDuration != 0
 	isOurs := isDefault && !slices.ContainsFunc(at.Set(), setsDuration)
 	hasFixedFaults := facts&metrics.HasFaults != 0 && facts&metrics.FaultsRecur == 0
 	staysMissed := proposed == goal.Missed && w.endsDown(point) // a longer run only adds to the outage
@@ -52,10 +52,10 @@ func hasLatePermanentFault(s *scenario.Scenario) bool {
 // isStarterAmongFaults reports whether a point is the starter of a protocol, in a comparison in which a file has faults.
 func (w *Swept) isStarterAmongFaults(point int, protocol string) bool {
 	vary := w.Sweep.Scenario.Vary
-	if !w.Sweep.DefaultDuration || len(vary) == 0 || vary[0].Levels[vary.Point(point).Levels[0]].Label != protocol {
+	if !w.Sweep.root().DefaultDuration || len(vary) == 0 || vary[0].Levels[w.Sweep.Point(point).Levels[0]].Label != protocol {
 		return false
 	}
-	for other := range vary.Size() {
+	for other := range w.Sweep.size() {
 		if at, err := w.Sweep.cache.get(w.Sweep, other); err == nil && at.Question().Facts&metrics.HasFaults != 0 {
 			return true
 		}

@@ -64,15 +64,14 @@ func (w *Swept) checkGoals() error {
 	points := make([]goal.Candidate, len(w.Table.Points))
 	for p := range points {
 		points[p].Label = w.Sweep.Point(p).Label
+		points[p].Levels = w.Sweep.levelsAt(p)
 		points[p].Violation = w.violationAt(p)
 	}
-	var written []goal.Goal
 	for _, named := range goals {
 		g, err := w.resolve(named)
 		if err != nil {
 			return fmt.Errorf("experiments: %w", err)
 		}
-		written = append(written, w.unambiguous(g))
 		w.goals = append(w.goals, g)
 		proposals, err := w.proposalsOf(g)
 		if err != nil {
@@ -82,12 +81,24 @@ func (w *Swept) checkGoals() error {
 			points[p].Proposals = append(points[p].Proposals, proposal)
 		}
 	}
-	answer := goal.Decide(written, points, "setting")
-	for _, sentence := range slices.Concat(w.otherMeanings(answer.Point), w.hiddenByRetries(answer.Point)) {
-		answer.Line += " " + sentence
+	w.answer = new(goal.Decide(w.writtenGoals(), points, "setting"))
+	for _, sentence := range w.explanations() {
+		w.answer.Line += " " + sentence
 	}
-	w.answer = &answer
 	return nil
+}
+
+// writtenGoals returns the goals as the answer names them.
+func (w *Swept) writtenGoals() (goals []goal.Goal) {
+	for _, g := range w.goals {
+		goals = append(goals, w.unambiguous(g))
+	}
+	return goals
+}
+
+// explanations returns the sentences that keep the answer from being misread.
+func (w *Swept) explanations() []string {
+	return slices.Concat(w.otherMeanings(w.answer.Point), w.hiddenByRetries(w.answer.Point))
 }
 
 // hiddenByRetries returns a sentence if a goal bounds the errors, and many operations at a point were retried. Such a goal may be
@@ -161,20 +172,30 @@ func (w *Swept) proposalsOf(g sweptGoal) (proposals []goal.Proposal, err error) 
 		}
 		if f.Judgment == goal.Undecided {
 			f.Why = w.whyUndecided(g, p, x.Value)
+			f.IsFinal = w.isBeyondSeeds(g, p, x.Value)
 			if x.Value.Above && !b.Upper { // a lower bound does not say that the minimum is far off
 				f.Distance = min(f.Distance, 1)
 			}
 		}
 		w.checkDamage(&f, g, p, x.Value)
 		w.checkFarOff(&f, g, p, x.Value)
+		f.IsFinal = f.IsFinal && f.Judgment == goal.Undecided
 		if why := w.ourChoice(g, p, f.Judgment); why != "" {
 			f.Judgment = goal.Undecided
 			f.Why = why
+			f.IsFinal = true
 		}
 		claim := w.claimOf(g, p)
 		proposals = append(proposals, goal.Proposal{Estimate: f, Claim: claim, Cases: w.casesOf(g, claim, p, x.Value)})
 	}
 	return proposals, nil
+}
+
+// isBeyondSeeds reports whether an undecided goal would stay so with any number of seeds.
+func (w *Swept) isBeyondSeeds(g sweptGoal, point int, e runs.Estimate) bool {
+	lacksValues := e.N == 0 || e.Partial
+	isCutShort := e.TooShort || e.Above && e.Reason != runs.ReasonNoEvent
+	return lacksValues || isCutShort || w.limits[point].FarOff || w.asksForPerfection(g.metric, g.bounds[point], e)
 }
 
 // expectationOf returns a goal at a point as a bound of the expect section.

@@ -40,7 +40,7 @@ func (o Options) Read(read func(sets ...string) (*scenario.Scenario, error)) (*s
 		name, levels, _ := document.CutPath(text, '=')
 		definesFactor := strings.HasPrefix(strings.TrimSpace(levels), "{")
 		isKey := strings.Contains(name, ".") || slices.ContainsFunc(before, func(p document.Problem) bool { return p.Path == "$."+name })
-		if set, wrong := varying(nil, text); wrong == nil && (isKey || definesFactor) { // From reports the others
+		if set, wrong := varying(nil, text, true); wrong == nil && (isKey || definesFactor) { // From reports the others
 			sets = append(sets, set)
 		}
 	}
@@ -59,12 +59,13 @@ func From(s *scenario.Scenario, study scenario.Study, o Options) (*Sweep, error)
 	if err != nil {
 		return nil, err
 	}
+	advice := o.rangeAdvice(s)
 	if s, err = s.Anew(sets...); err != nil {
-		return nil, o.named(err)
+		return nil, errors.Join(o.named(err), advice)
 	}
 	w, err := Of(s, study)
 	if err != nil {
-		return nil, o.named(err)
+		return nil, errors.Join(o.named(err), advice)
 	}
 	w.options = o
 	return w, nil
@@ -89,6 +90,13 @@ func Of(s *scenario.Scenario, study scenario.Study) (*Sweep, error) {
 	if err := problems.Sorted(); err != nil {
 		return nil, err
 	}
+	if s.Vary.Searched() < 0 {
+		return w, nil
+	}
+	var err error
+	if w.search, err = newSearch(w); err != nil {
+		return nil, err
+	}
 	return w, nil
 }
 
@@ -101,7 +109,7 @@ func (s *Sweep) tabular() error {
 
 // Check validates every point of a grid that was too large for New to do so. It also calls Build.
 func (s *Sweep) Check() error {
-	if s.Scenario.Vary.Size() > checkedPoints {
+	if s.size() > checkedPoints {
 		if err := s.options.named(s.points().Sorted()); err != nil {
 			return err
 		}

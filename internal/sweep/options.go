@@ -8,9 +8,11 @@ import (
 	"strings"
 
 	"lightcone/experiments/scenario"
+	"lightcone/internal/analysis/limit"
 	"lightcone/internal/analysis/metrics"
 	"lightcone/internal/input/document"
 	"lightcone/internal/input/grid"
+	"lightcone/internal/input/grid/level"
 	"lightcone/internal/setup/precedence"
 	"lightcone/internal/text/prose"
 )
@@ -31,7 +33,7 @@ func (o Options) overrides(s *scenario.Scenario) ([]string, error) {
 	}
 	sets = precedence.Sets(append(sets, o.Set...))
 	for _, text := range o.Vary {
-		set, err := varying(s.Vary, text)
+		set, err := varying(s.Vary, text, o.hasGoals(s))
 		sets, errs = append(sets, set), append(errs, err)
 	}
 	if o.Seeds != "" {
@@ -55,9 +57,22 @@ func (o Options) overrides(s *scenario.Scenario) ([]string, error) {
 	return sets, errors.Join(errs...)
 }
 
+func (o Options) hasGoals(s *scenario.Scenario) bool { return len(o.Goals)+len(s.Goals) > 0 }
+
+// rangeAdvice returns what to add to an error, if a range was taken for one value because there is no goal. Otherwise it returns nil.
+func (o Options) rangeAdvice(s *scenario.Scenario) error {
+	for _, text := range o.Vary {
+		_, levels, _ := document.CutPath(text, '=')
+		if _, _, isRange := limit.Cut(levels); isRange && !o.hasGoals(s) {
+			return fmt.Errorf("experiments: to search the range in --vary %s, add a goal, such as --goal 'latency_p95<100ms'", text)
+		}
+	}
+	return nil
+}
+
 // varying converts key=a,b,c to an override of the vary section. Commas inside brackets or quotes do not separate
-// levels.
-func varying(existing grid.Vary, text string) (string, error) {
+// levels. With goals, a lone range a..b is searched; otherwise it is one level, a distribution.
+func varying(existing grid.Vary, text string, hasGoals bool) (string, error) {
 	name, levels, ok := document.CutPath(text, '=')
 	levels = strings.TrimSpace(levels)
 	if !ok || name == "" || levels == "" {
@@ -66,6 +81,11 @@ func varying(existing grid.Vary, text string) (string, error) {
 	set := "vary." + name + "="
 	if levels[0] == '{' || levels[0] == '[' && levels[len(levels)-1] == ']' && len(splitLevels(levels)) == 1 {
 		return set + levels, nil
+	}
+	if from, to, isRange := limit.Cut(levels); isRange && hasGoals {
+		ends := &document.Value{Shape: document.Mapping}
+		ends.Keys = []*document.Key{{Name: "from", Value: level.Value(from)}, {Name: "to", Value: level.Value(to)}}
+		return set + ends.Flow(), nil
 	}
 	list := &document.Value{Shape: document.Sequence}
 	for _, level := range splitLevels(levels) {

@@ -28,7 +28,7 @@ func (w *Swept) result(hasDamage bool) []string {
 		}
 		text += " of " + strings.Join(of, " by ")
 	}
-	if w.Sweep.Seeds().Count > 0 { // with a precision, each point stops on its own
+	if w.Sweep.Seeds().Count > 0 && w.found == nil { // with a precision, each point stops on its own
 		text += ", all points with the same seeds"
 	}
 	verdicts := w.verdicts()
@@ -154,7 +154,7 @@ func virtualTime(seconds float64) string {
 // Command returns the command line that repeats the sweep when it is run in the results directory.
 func (s *Sweep) Command() string {
 	words := []string{s.Scenario.Catalog().Program(), "sweep", StudyFile}
-	if s.Rewritten != "" {
+	if s.root().Rewritten != "" {
 		return strings.Join(words, " ")
 	}
 	if s.Study != nil && string(s.Study.Scenario()) == s.Scenario.Source() {

@@ -26,9 +26,30 @@ const (
 
 // Results builds the results of the sweep from the records of all its runs.
 func (s *Sweep) Results(r batch.Records) (*Swept, error) {
-	if len(r) != s.Scenario.Vary.Size() {
-		return nil, fmt.Errorf("experiments: got records for %d points, want %d", len(r), s.Scenario.Vary.Size())
+	if points := s.Extent().Points; len(r) != points {
+		return nil, fmt.Errorf("experiments: got records for %d points, want %d", len(r), points)
 	}
+	if s.search != nil {
+		return s.search.results(r)
+	}
+	w, err := s.tabulate(r)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.missing(w.measureNames()); err != nil {
+		return nil, err
+	}
+	if err := w.Table.Check(); err != nil {
+		return nil, err
+	}
+	if err := w.checkExpectations(); err != nil {
+		return w, err
+	}
+	return w, w.checkGoals()
+}
+
+// tabulate reads the records of each point.
+func (s *Sweep) tabulate(r batch.Records) (*Swept, error) {
 	w := &Swept{Sweep: s, Table: &runs.Table{Factors: s.Factors}, startups: map[int][]*startup{}}
 	w.exposure = map[[2]int]float64{}
 	w.evidence = make([][]evidence, len(r))
@@ -102,16 +123,7 @@ func (s *Sweep) Results(r batch.Records) (*Swept, error) {
 			return nil, fmt.Errorf("experiments: the record of seed %d: %w", w.Table.Rows[row].Seed, err)
 		}
 	}
-	if err := s.missing(w.measureNames()); err != nil {
-		return nil, err
-	}
-	if err := w.Table.Check(); err != nil {
-		return nil, err
-	}
-	if err := w.checkExpectations(); err != nil {
-		return w, err
-	}
-	return w, w.checkGoals()
+	return w, nil
 }
 
 // row adds a run to the table, with new columns for metrics that no earlier run had.

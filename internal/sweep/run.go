@@ -24,7 +24,26 @@ import (
 
 // Task returns the sweep's runs as a task for package batch.
 func (s *Sweep) Task() batch.Task {
-	return batch.Task{Key: s.Key(), RunsKey: s.runsKey(), About: s.about(), Points: s.Scenario.Vary.Size(), Need: s.need, Sequential: s.Seeds().Count == 0, Run: s.run}
+	t := batch.Task{Key: s.Key(), RunsKey: s.runsKey(), About: s.about(), Points: s.Extent().Points, Run: s.run}
+	t.Need = s.need
+	t.Sequential = s.Seeds().Count == 0
+	if s.search != nil {
+		t.Need = s.search.need
+		t.Sequential = true
+	}
+	return t
+}
+
+// Describe returns the label of a job's point, and its seed. In a search, the job must have been requested.
+func (s *Sweep) Describe(j batch.Job) (label string, seed uint64) {
+	if s.search == nil {
+		return s.Point(j.Point).Label, s.Seeds().First + uint64(j.Replication)
+	}
+	r, err := s.search.runOf(j)
+	if err != nil {
+		return "", 0
+	}
+	return r.sweep.Point(r.point).Label, r.seed
 }
 
 // Key returns a hash that identifies the runs. It covers the scenario with its overrides, data files and programs, and
@@ -62,6 +81,7 @@ type input struct {
 }
 
 func (s *Sweep) inputs(source string) []input {
+	s = s.root()
 	study := ""
 	name := s.Scenario.Name
 	if s.Study != nil {
@@ -96,6 +116,7 @@ func shortHash(text string) string {
 
 // about describes the inputs, and what follows from them.
 func (s *Sweep) about() []string {
+	s = s.root()
 	var lines, varied []string
 	for _, in := range s.inputs(s.Scenario.Source()) {
 		lines = append(lines, in.line)
@@ -134,6 +155,8 @@ func (s *Sweep) run(j batch.Job) ([]byte, error) {
 		return nil, s.refused
 	case j == batch.Job{}:
 		return s.first, nil
+	case s.search != nil:
+		return s.search.run(j)
 	}
 	return s.runSeed(j.Point, s.Seeds().First+uint64(j.Replication))
 }
@@ -193,7 +216,7 @@ func (s *Sweep) checkMeasures(first *scenario.Outcome) error {
 // pointsToSearch returns the points that may have a metric which the first lacks: those with another level of one factor, and the
 // last. If a factor varies a key that decides which metrics exist, any combination of levels may, so all other points follow.
 func (s *Sweep) pointsToSearch() []int {
-	last := s.Scenario.Vary.Size() - 1
+	last := s.size() - 1
 	points := slices.Compact(append(s.levelPoints(), last))
 	decidesMetrics := func(o document.Override) bool {
 		return slices.Contains([]string{"protocol", "until", "availability", "clients"}, o.Path)
@@ -286,7 +309,7 @@ func (s *Sweep) missing(have []string) error {
 	if v := doc.Get("seeds"); v != nil {
 		need(s.Seeds().Of, v.Get("of"), "$.seeds.of")
 	}
-	return s.options.named(problems.Sorted())
+	return s.root().options.named(problems.Sorted())
 }
 
 // runSeed runs a point with a seed, and returns its record.
@@ -323,7 +346,7 @@ func (s *Sweep) outcome(point int, seed uint64, lean bool) (*scenario.Outcome, e
 				"start again, with at most %d points if only a combination of levels reads it", s.labelOf(point), f.Name, checkedPoints)
 		}
 	}
-	x := scenario.Execution{Lean: lean, Watch: s.Watch, Sweep: s.Scenario}
+	x := scenario.Execution{Lean: lean, Watch: s.root().Watch, Sweep: s.Scenario}
 	switch study := s.Study.(type) {
 	case WatchedStudy:
 		x.Study = watching{study}
@@ -357,6 +380,14 @@ func (s *Sweep) labelOf(point int) string {
 		return label
 	}
 	return s.Scenario.Name
+}
+
+// levelsAt returns KEY=VALUE for each factor at a point.
+func (s *Sweep) levelsAt(point int) (levels []string) {
+	for f, l := range s.Point(point).Levels {
+		levels = append(levels, s.Factors[f].Name+"="+s.Factors[f].Levels[l].Label)
+	}
+	return levels
 }
 
 // record encodes the record of a run.

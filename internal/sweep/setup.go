@@ -11,6 +11,7 @@ import (
 
 // setupLines says what all points of the sweep simulate, in a line or two.
 func (s *Sweep) setupLines() []string {
+	s = s.root() // the ends of a range share what all its values share
 	setups := s.setups()
 	if setups == nil {
 		return nil
@@ -121,7 +122,7 @@ func (s *Sweep) columnsWith(choice string) string {
 
 // ofFirstPoints returns some texts of the first points, without repetitions.
 func (s *Sweep) ofFirstPoints(textsOf func(*scenario.Scenario) []string) (texts []string) {
-	for point := range min(s.Extent().Points, maxAsked) {
+	for point := range min(s.size(), maxAsked) {
 		at, err := s.cache.get(s, point)
 		if err != nil { // the run of that point reports it
 			continue

@@ -23,6 +23,7 @@ func (w *Swept) Summary(files []string) *Summary {
 	sum.Comparison = w.comparison()
 	sum.Brief = w.brief(sum.Comparison)
 	sum.Goal = w.answer
+	sum.Search = w.found
 	sum.OnlyFailovers = w.gaps()
 	sum.Derived = s.Derived()
 	leading := w.leading()

@@ -9,6 +9,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/analysis/goal"
+	"lightcone/internal/analysis/limit"
 	"lightcone/internal/stats/quorumloss"
 	"lightcone/internal/sweep/runs"
 )
@@ -52,6 +53,8 @@ type Summary struct {
 	Brief *Brief `json:"brief,omitempty"` // versions before 0.10.0 wrote none
 
 	Goal *goal.Answer `json:"goal,omitempty"` // set if the sweep has goals
+
+	Search *limit.Result `json:"search,omitempty"` // set if the sweep searches a range
 
 	OnlyFailovers []*quorumloss.Gap `json:"only_failovers,omitempty"` // the points whose confidence intervals allow for missed losses of a quorum
 
@@ -132,7 +135,7 @@ type Difference struct {
 // baseline.
 func (w *Swept) Differences() (list []Difference) {
 	base := w.Sweep.Scenario.Baseline
-	if len(base) == 0 {
+	if len(base) == 0 || w.found != nil { // the points of a search have different seeds
 		return nil
 	}
 	levels := make([]int, len(w.Table.Factors))

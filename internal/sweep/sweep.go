@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/analysis/goal"
+	"lightcone/internal/analysis/limit"
 	"lightcone/internal/analysis/unmodeled"
 	"lightcone/internal/draw/figure"
 	"lightcone/internal/input/grid"
@@ -43,6 +45,12 @@ type Sweep struct {
 
 	filesOnce sync.Once
 	files     []scenario.Attachment // see dataFiles
+
+	search *search // nil unless a factor is searched; the grid then has the ends of its range
+
+	// These are set in a sweep of the values that a search has tried; see search.sweepOf.
+	origin *Sweep
+	listed []int // for each point, its index in the grid
 }
 
 // programs identifies the code that a sweep runs.
@@ -96,10 +104,13 @@ const checkedPoints = 100
 // if a precision decides the number of seeds.
 type Extent struct{ Points, Least, Most int }
 
-// Extent returns the size of the sweep.
+// Extent returns the size of the sweep. For a search, it has the number of series, the runs of the scan, and an estimate of all runs.
 func (s *Sweep) Extent() Extent {
+	if s.search != nil {
+		return s.search.extent()
+	}
 	least, most := s.Seeds().Bounds()
-	n := s.Scenario.Vary.Size()
+	n := s.size()
 	return Extent{n, n * least, n * most}
 }
 
@@ -119,7 +130,25 @@ func (s *Sweep) Population() int {
 }
 
 // Point returns the i-th point of the grid. The first factor varies slowest.
-func (s *Sweep) Point(i int) grid.Point { return s.Scenario.Vary.Point(i) }
+func (s *Sweep) Point(i int) grid.Point {
+	if s.listed == nil {
+		return s.Scenario.Vary.Point(i)
+	}
+	p := s.Scenario.Vary.Point(s.listed[i])
+	p.Index = i
+	return p
+}
+
+// root returns the sweep that the user has defined, which holds the settings and the identity of all its runs.
+func (s *Sweep) root() *Sweep { return cmp.Or(s.origin, s) }
+
+// size returns the number of points.
+func (s *Sweep) size() int {
+	if s.listed == nil {
+		return s.Scenario.Vary.Size()
+	}
+	return len(s.listed)
+}
 
 // At returns the scenario of a point.
 func (s *Sweep) At(p grid.Point) (*scenario.Scenario, error) {
@@ -132,10 +161,13 @@ func (s *Sweep) At(p grid.Point) (*scenario.Scenario, error) {
 
 // Seeds returns the scenario's seeds, or the default.
 func (s *Sweep) Seeds() *grid.Seeds {
-	if s.Scenario.Seeds == nil {
-		return &grid.Seeds{First: 1, Count: grid.DefaultSeeds}
+	switch {
+	case s.Scenario.Seeds != nil:
+		return s.Scenario.Seeds
+	case s.Scenario.Vary.Searched() >= 0:
+		return &grid.Seeds{First: 1, Count: limit.DefaultSeeds}
 	}
-	return s.Scenario.Seeds
+	return &grid.Seeds{First: 1, Count: grid.DefaultSeeds}
 }
 
 // wanted returns the names or ids of the metrics to keep: all that the scenario refers to. It returns nil, which means
@@ -220,7 +252,8 @@ type Swept struct {
 	Saved        *Summary      // the contents of summary.json; nil until ResultFiles is called
 
 	goals  []sweptGoal
-	answer *goal.Answer // nil without goals
+	answer *goal.Answer  // nil without goals
+	found  *limit.Result // nil unless the sweep is a search
 
 	evidence [][]evidence       // by point and run
 	limits   []unmodeled.Limits // by point

@@ -47,7 +47,7 @@ func (s *Sweep) unsupportedPoint() error {
 	if _, ok := s.Study.(trialStudy); !ok {
 		return nil
 	}
-	for i := range min(s.Scenario.Vary.Size(), checkedPoints) {
+	for i := range min(s.size(), checkedPoints) {
 		at, err := s.cache.get(s, i)
 		if err == nil {
 			err = at.Unsupported(s.Study, s.Seeds().First)

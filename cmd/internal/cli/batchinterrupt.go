@@ -21,20 +21,24 @@ const (
 // printInterrupted prints, for each point that has begun, which seeds have finished and which are running. Points with runs in
 // flight come first.
 func printInterrupted(w io.Writer, s *sweep.Sweep, finished, running []batch.Job) {
-	var points []int
-	seeds := map[int]*[2][]uint64{}
+	var points []string
+	first := map[string]batch.Job{}
+	seeds := map[string]*[2][]uint64{}
 	for kind, jobs := range [][]batch.Job{running, finished} {
 		for _, j := range jobs {
-			if seeds[j.Point] == nil {
-				points, seeds[j.Point] = append(points, j.Point), new([2][]uint64)
+			label, seed := s.Describe(j)
+			if seeds[label] == nil {
+				points = append(points, label)
+				first[label] = j
+				seeds[label] = new([2][]uint64)
 			}
-			seeds[j.Point][kind] = append(seeds[j.Point][kind], s.Seeds().First+uint64(j.Replication))
+			seeds[label][kind] = append(seeds[label][kind], seed)
 		}
 	}
 	shown := points[:min(len(points), maxInterruptedLines)]
-	slices.Sort(shown)
+	slices.SortStableFunc(shown, func(a, b string) int { return first[a].Point - first[b].Point })
 	for _, p := range shown {
-		label := s.Point(p).Label
+		label := p
 		if label != "" {
 			label += ": "
 		}

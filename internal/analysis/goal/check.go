@@ -15,6 +15,7 @@ import (
 // Candidate is a point before it has been judged.
 type Candidate struct {
 	Label     string     // empty if it is the only point
+	Levels    []string   // KEY=VALUE for each factor, so that the answer can name ranges; may be nil
 	Violation string     // the name of a check that some run violates, or ""
 	Proposals []Proposal // one for each goal
 }
@@ -88,7 +89,7 @@ func (c Candidate) check(goals []Goal) Point {
 func (p Proposal) check(g Goal) Finding {
 	f := p.Estimate
 	if gap, ok := p.gapOfEstimate(); ok {
-		return Finding{Judgment: Undecided, Subject: f.Subject, Value: gap.Text, Distance: math.Inf(1), Why: gap.Intent}
+		return Finding{Judgment: Undecided, Subject: f.Subject, Value: gap.Text, Distance: math.Inf(1), Why: gap.Intent, IsFinal: true}
 	}
 	if p.boundsEveryRun(g) {
 		f = p.byWorstRun(g)
@@ -102,6 +103,7 @@ func (p Proposal) check(g Goal) Finding {
 		f.Basis = ""
 		f.Why = joined(k.Name, "the harm lasts until the repair")
 		f.Distance = math.Inf(1)
+		f.IsFinal = true
 		return f
 	}
 	// More seeds would not remove an objection, so it replaces that advice too.
@@ -109,6 +111,7 @@ func (p Proposal) check(g Goal) Finding {
 		f.Judgment = Undecided
 		f.Why = objection
 		f.isObjection = true
+		f.IsFinal = true
 	}
 	return f
 }
@@ -143,6 +146,7 @@ func (p Proposal) byWorstRun(g Goal) Finding {
 	f.Distance = p.Claim.Bound.Distance(worst.Value)
 	if beyond := p.Claim.beyond(k); beyond > 0 {
 		f.Judgment = Missed
+		f.IsFinal = true
 		f.Why = fmt.Sprintf("the bound is exceeded in %d of %s", beyond, prose.Count(len(k.Runs), "run"))
 		if g.IsObjective() && p.Estimate.Judgment == Met && p.Claim.objectionOfValues(k, false) == "" {
 			f.Why += fmt.Sprintf("; to bound only the mean, ask for %s%s%s", objectives[g.Metric], g.Relation, g.Value)

@@ -20,6 +20,8 @@ type Finding struct {
 	Subject string `json:"-"`
 	// Basis says how the value sums up the runs: [OnAverage] or [Pooled]. It is empty if Subject or Value says so.
 	Basis string `json:"-"`
+	// IsFinal says that more seeds would not change the judgment: one run proves the miss, or something else keeps it undecided.
+	IsFinal bool `json:"-"`
 
 	// Only the judge sets these.
 	isObjection bool   // Why overrules the value, and so comes first
@@ -66,45 +68,55 @@ type Answer struct {
 	Points   []Point  `json:"points"`
 }
 
-// Decide judges each candidate, and answers which meets the goals. There must be at least one, and they must be in the user's
+// Sum returns the answer for some points that have been judged, without its line.
+func Sum(goals []Goal, points []Point) Answer {
+	a := Answer{Goals: prose.Strings(goals, Goal.String), Point: choose(points), Points: points}
+	a.Judgment = points[a.Point].Judgment()
+	a.ExitCode = map[Judgment]int{Met: 0, Missed: 1, Undecided: 4}[a.Judgment]
+	if slices.ContainsFunc(points, func(p Point) bool { return p.Violation != "" }) {
+		a.ExitCode = 1
+	}
+	return a
+}
+
+// Decide judges each candidate, and answers which meet the goals. There must be at least one, and they must be in the user's
 // order. The noun says what a candidate is, such as "setting" or "layout".
 func Decide(goals []Goal, candidates []Candidate, noun string) Answer {
 	var points []Point
 	for _, c := range candidates {
 		points = append(points, c.check(goals))
 	}
-	a := Answer{Goals: prose.Strings(goals, Goal.String), Point: choose(points), Points: points}
+	a := Sum(goals, points)
 	chosen := points[a.Point]
-	a.Judgment = chosen.Judgment()
-	a.ExitCode = map[Judgment]int{Met: 0, Missed: 1, Undecided: 4}[a.Judgment]
 
 	var undecided, violating []string
+	met := 0
 	for i, p := range points {
-		if p.Violation != "" {
-			a.ExitCode = 1
-		}
 		switch {
+		case p.Judgment() == Met:
+			met++
 		case i == a.Point:
 		case p.Violation != "":
 			violating = append(violating, p.Label)
-		case p.Judgment() == Undecided && (i < a.Point || a.Judgment != Met):
+		case p.Judgment() == Undecided:
 			undecided = append(undecided, p.Label)
 		}
 	}
 
 	wanted := prose.And(a.Goals)
-	facts := chosen.describe(goals)
-	others := "Also undecided"
+	subject := "The" + strings.TrimPrefix(Subject(goals), "the")
+	facts := chosen.Describe(goals)
+	others := "Undecided"
 	switch {
-	case len(points) == 1 && len(goals) == 1:
-		a.Line = fmt.Sprintf("The goal %s is %s: %s.", wanted, a.Judgment, facts)
 	case len(points) == 1:
-		a.Line = fmt.Sprintf("The goals %s are %s: %s.", wanted, a.Judgment, facts)
-	case a.Judgment == Met:
-		a.Line = fmt.Sprintf("The first %s that meets %s is %s: %s.", noun, wanted, chosen.Label, facts)
-		others = "Undecided before it"
+		a.Line = fmt.Sprintf("%s %s: %s.", subject, a.Judgment, facts)
+	case met == 1:
+		a.Line = fmt.Sprintf("%s met at %s: %s.", subject, chosen.Label, facts)
+	case met > 1:
+		a.Line = fmt.Sprintf("%s met %s. At %s, %s.", subject, whereMet(candidates, points), chosen.Label, facts)
 	case a.Judgment == Undecided:
 		a.Line = fmt.Sprintf("No %s is known to meet %s. The closest is %s, which is undecided: %s.", noun, wanted, chosen.Label, facts)
+		others = "Also undecided"
 	default:
 		a.Line = fmt.Sprintf("No %s meets %s. The closest is %s: %s.", noun, wanted, chosen.Label, facts)
 	}
@@ -145,11 +157,11 @@ func (p Point) isCloserThan(q Point) bool {
 	case (p.Violation == "") != (q.Violation == ""):
 		return p.Violation == ""
 	}
-	return p.distance() < q.distance()
+	return p.Distance() < q.Distance()
 }
 
-// distance returns the distance of the goal that is furthest from being met.
-func (p Point) distance() (furthest float64) {
+// Distance returns the distance of the goal that is furthest from being met.
+func (p Point) Distance() (furthest float64) {
 	for _, f := range p.Findings {
 		if f.Judgment != Met {
 			furthest = max(furthest, f.Distance)
@@ -158,8 +170,8 @@ func (p Point) distance() (furthest float64) {
 	return furthest
 }
 
-// describe gives the values of a point that meets the goals, or else what stands in its way.
-func (p Point) describe(goals []Goal) string {
+// Describe gives the values of a point that meets the goals, or else what stands in its way.
+func (p Point) Describe(goals []Goal) string {
 	var facts, objections []string
 	if p.Violation != "" {
 		facts = append(facts, fmt.Sprintf("it violates the check %q", p.Violation))

@@ -1,8 +1,8 @@
-// Package goal finds the first point of a sweep, in the user's order, that meets bounds such as availability_by_time>99.99%.
+// Package goal finds the points of a sweep that meet bounds such as availability_by_time>99.99%.
 //
 // [Parse] reads a goal, and [Goal.In] converts it to the unit of its metric. [Bound.Judge] compares it with a
-// confidence interval. [Decide] takes the findings of all points, and gives the answer. The package neither searches nor
-// interpolates between points.
+// confidence interval. [Decide] takes the findings of all points, and gives the answer. Package limit searches between
+// the points.
 package goal
 
 import (

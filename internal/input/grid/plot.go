@@ -74,6 +74,16 @@ func (p PlotSpec) Figure(t *runs.Table, expected []Expectation) (*chart.Figure, 
 	return f, nil
 }
 
+// ScaleX returns the factor that converts a level's value to its position on the horizontal axis of Figure.
+func (p PlotSpec) ScaleX(t *runs.Table) (float64, error) {
+	r, err := p.resolve(t)
+	if err != nil {
+		return 0, err
+	}
+	r.measure()
+	return r.unit[0].by, nil
+}
+
 // hasIntervals reports whether the statistic usually has a confidence interval, so that its absence needs a mark.
 func (r *plotting) hasIntervals() bool {
 	return r.stat != runs.Min && r.stat != runs.Max && r.stat != runs.SD

@@ -10,7 +10,9 @@ import (
 
 	"github.com/invopop/jsonschema"
 
+	"lightcone/internal/analysis/limit"
 	"lightcone/internal/input/document"
+	"lightcone/internal/input/grid/level"
 	"lightcone/internal/setup/precedence"
 )
 
@@ -24,6 +26,9 @@ type Variable struct {
 
 	Cases bool // Name labels a set of cases, and is not a scenario key
 	Key   *document.Key
+
+	// Search is set if a sweep searches a range for the values that meet its goals. Levels then has the two ends.
+	Search *limit.Range
 }
 
 // Setting is one level of a factor: its label, and the overrides that produce it.
@@ -42,7 +47,7 @@ const maxLevels = 10_000
 type rangeForm struct {
 	From  any    `yaml:"from" jsonschema:"required" jsonschema_description:"the first level, with its unit"`
 	To    any    `yaml:"to" jsonschema:"required" jsonschema_description:"the last level, with its unit"`
-	Count int    `yaml:"count" jsonschema:"minimum=2,maximum=10000" jsonschema_description:"number of levels, including both ends"`
+	Count int    `yaml:"count" jsonschema:"minimum=2,maximum=10000" jsonschema_description:"number of levels, including both ends; without 'count' and 'step', a sweep searches the range for the values that meet its goals"`
 	Step  any    `yaml:"step" jsonschema_description:"distance between levels, as an alternative to 'count'"`
 	Scale string `yaml:"scale" jsonschema:"enum=linear,enum=log" jsonschema_description:"linear: equal differences; log: equal ratios, rounded to four digits; default: linear"`
 	Whole bool   `yaml:"whole" jsonschema_description:"round the levels to whole numbers, such as whole milliseconds if an end is written in ms, and drop duplicates"`
@@ -192,6 +197,10 @@ func (f *Variable) fillRange(d *document.Decoder, v *document.Value, path string
 	if len(d.Problems) > before {
 		return
 	}
+	if form.Count == 0 && v.Get("step") == nil && form.Scale == "" {
+		f.fillSearch(d, v, path, form.Whole)
+		return
+	}
 	r := levelRange{count: form.Count, log: form.Scale == "log", whole: form.Whole}
 	read := func(name string) (q document.Quantity) {
 		at := v.Get(name)
@@ -222,15 +231,53 @@ func (f *Variable) fillRange(d *document.Decoder, v *document.Value, path string
 		d.Bad(at, document.Member(path, name), got, want)
 		return
 	}
-	for _, level := range r.levels() {
-		item := &document.Value{Shape: document.Number, Raw: level, Src: v.Src, Line: v.Line, Column: v.Column}
+	for _, label := range r.levels() {
+		item := &document.Value{Shape: document.Number, Raw: label, Src: v.Src, Line: v.Line, Column: v.Column}
 		if r.from.Unit != "" || r.from.Written != "" {
 			item.Shape = document.Text
-		} else if _, err := strconv.ParseInt(level, 10, 64); err == nil {
+		} else if _, err := strconv.ParseInt(label, 10, 64); err == nil {
 			item.Integer = true
 		}
-		f.Levels = append(f.Levels, Setting{Label: level, value: item, at: v})
+		f.Levels = append(f.Levels, Setting{Label: label, value: item, at: v})
 	}
+}
+
+// fillSearch reads a range that has no levels of its own.
+func (f *Variable) fillSearch(d *document.Decoder, v *document.Value, path string, isWhole bool) {
+	from := v.Get("from")
+	to := v.Get("to")
+	r, ok := limit.Between(from.Label(), to.Label())
+	r.IsWhole = isWhole
+	switch {
+	case !ok:
+		d.Bad(v, path, "a range from "+from.String()+" to "+to.String(), "a number and a higher one, with units of the same kind")
+	case isWhole && !r.HasWholeEnds():
+		d.Bad(v, path, "whole with an end that is a fraction", "whole numbers at both ends")
+	default:
+		f.Search = &r
+		f.list(d, []*document.Value{from, to})
+	}
+}
+
+// WithLevels returns a searched factor with other values in place of its ends. The labels must be quantities.
+func (f Variable) WithLevels(labels []string) Variable {
+	end := f.Levels[0]
+	f.Levels = nil
+	for _, label := range labels {
+		value := level.Value(label)
+		value.Src = end.value.Src // so that an error points at the range
+		value.Line = end.value.Line
+		value.Column = end.value.Column
+		override := end.Overrides[0]
+		override.Value = value
+		f.Levels = append(f.Levels, Setting{Label: label, Overrides: document.Overrides{override}, value: value, at: end.at})
+	}
+	return f
+}
+
+// Searched returns the index of the factor whose range is searched, or -1.
+func (y Vary) Searched() int {
+	return slices.IndexFunc(y, func(f Variable) bool { return f.Search != nil })
 }
 
 // levelRange is a range of quantities.

@@ -15,7 +15,6 @@ import (
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/commands/availability/blocks"
 	"lightcone/experiments/result"
-	"lightcone/internal/analysis/goal"
 	"lightcone/internal/availability"
 	"lightcone/internal/files/resultdir"
 	"lightcone/internal/input/amount"
@@ -124,8 +123,8 @@ A system whose decision diagram needs more than a million nodes cannot be solved
 	f := cmd.Flags()
 	f.StringVar(&mission, "mission", "", "also analyze a mission of this length that starts with all components up: 720h, 30d")
 	f.StringVar(&given.target, "target", "", "print the probability of meeting this availability over a month, or over the mission: 99.9%")
-	f.StringArrayVar(&given.vary, "vary", nil, "vary a count or an attribute: --vary count=1,2,3 or --vary db.mttr=1h,4h (repeatable)")
-	f.StringArrayVar(&goals, "goal", nil, "name the first setting that meets a bound: --goal 'availability_by_time>99.99%' (repeatable)")
+	f.StringArrayVar(&given.vary, "vary", nil, "vary a count or an attribute: --vary count=1,2,3 or --vary db.mttr=1h,4h (repeatable); with --goal, search a range: --vary count=1..9")
+	f.StringArrayVar(&goals, "goal", nil, "name the settings that meet a bound: --goal 'availability_by_time>99.99%' (repeatable)")
 	f.BoolVar(&q.Simulate, "simulate", false, "also simulate the system and compare the results; gives an estimate if the system is too large to solve")
 	f.Uint64Var(&q.Seed, "seed", 1, "seed of the simulation, and of that for --target")
 	f.IntVar(&q.Crews, "crews", 0, "number of repair crews that all components share, solved as a Markov chain (default: one per component)")
@@ -186,20 +185,19 @@ func (c *command) evaluate(source availability.DiagramText, f diagramFlags) erro
 		fmt.Fprintln(c.Err, c.Wrapped("note: --target is taken as --goal '"+g.String()+"'. The probability of meeting it in a month "+
 			"needs one diagram, with mttf= and mttr= for every component."))
 	}
-	if len(f.vary) == 1 && len(f.goals) > 0 && !f.query.Simulate {
-		meets := func(factor string) (bool, error) {
-			points, err := evaluateAt(source, []string{factor}, f.query)
-			return err == nil && blocks.Judge(points, f.goals).Goal.Judgment == goal.Met, err
-		}
-		if f.vary[0], err = blocks.Solve(f.vary[0], meets); err != nil {
+	if blocks.Searched(f.vary) >= 0 && len(f.goals) > 0 && !f.query.Simulate {
+		evaluate := func(factors []string) ([]blocks.Point, error) { return evaluateAt(source, factors, f.query) }
+		s, err := blocks.Search(source, f.vary, f.goals, evaluate)
+		if err != nil {
 			return err
 		}
+		return c.answer(s, f)
 	}
 	points, err := evaluateAt(source, f.vary, f.query)
 	if err != nil {
 		return err
 	}
-	return c.answer(points, f)
+	return c.answer(blocks.Judge(points, f.goals), f)
 }
 
 // evaluateAt evaluates a block diagram at every combination of some factors.
@@ -248,12 +246,12 @@ func (c *command) evaluateTree(text *availability.TreeText, top string, f diagra
 		return err
 	}
 	source := availability.DiagramText{Name: text.Name, Text: tree.String() + "\n"}
-	return c.answer([]blocks.Point{{Source: source, Report: r, TimedTree: tree.Timed}}, f)
+	return c.answer(blocks.Judge([]blocks.Point{{Source: source, Report: r, TimedTree: tree.Timed}}, f.goals), f)
 }
 
-// answer judges the goals, then saves and prints the results.
-func (c *command) answer(points []blocks.Point, f diagramFlags) (err error) {
-	s := blocks.Judge(points, f.goals)
+// answer saves and prints the results.
+func (c *command) answer(s *blocks.Study, f diagramFlags) (err error) {
+	points := s.Points()
 	var files []result.File
 	if f.out != "" {
 		s.Details = c.details(s.Report, f)

@@ -97,7 +97,7 @@ if no deployment meets the goals, and 4 if one is undecided.`,
 		deployment.DefaultSeeds, services.DefaultSeeds))
 	flags.StringArrayVar(&f.set, "set", nil, "override a scenario value: --set params.reads=lease (repeatable)")
 	flags.StringArrayVar(&f.vary, "vary", nil, "a store: compare the values of a key, as in --vary params.acks=1,2 (repeatable)")
-	flags.StringArrayVar(&f.goals, "goal", nil, "a store: name the first deployment that meets this `goal`, in quotes: 'availability_by_time>99.99%', 'downtime_per_year<5m', "+
+	flags.StringArrayVar(&f.goals, "goal", nil, "a store: name the deployments that meet this `goal`, in quotes: 'availability_by_time>99.99%', 'downtime_per_year<5m', "+
 		"'rto<2s', 'rpo<1s', 'east.put<40ms', 'get<5ms', 'lost_writes<=0', 'stale_reads<1%', survives=site or survives=given (repeatable)")
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "print every case and finding, and the method")
 	flags.StringVarP(&f.out, "out", "o", "", "directory for the results (default out/SCENARIO-stress)")

@@ -71,6 +71,11 @@ func (f *factor) index(o document.Override) {
 	}
 }
 
+// hasLevel reports whether an override is one of the factor's levels. A search may try any value.
+func (f *factor) hasLevel(o Override) bool {
+	return f.values[o.Path] != nil && (f.Search != nil || f.overrides()[o.String()])
+}
+
 func (f *factor) listDurations() map[string][]time.Duration {
 	durations := map[string][]time.Duration{}
 	for path, values := range f.values {

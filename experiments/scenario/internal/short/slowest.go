@@ -40,7 +40,7 @@ func (x *expander) overSweep(own time.Duration, factors []*factor, slowest **tim
 	}
 	// The repro of a point has its levels among the overrides. They must not count, or the points could differ.
 	common := slices.DeleteFunc(slices.Clone(x.applied), func(o Override) bool {
-		return slices.ContainsFunc(factors, func(f *factor) bool { return f.values[o.Path] != nil && f.overrides()[o.String()] })
+		return slices.ContainsFunc(factors, func(f *factor) bool { return f.hasLevel(o) })
 	})
 	if *slowest == nil {
 		*slowest = new(x.slowestPoint(common, factors, timeAt))

@@ -10,6 +10,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/analysis/goal"
+	"lightcone/internal/analysis/limit"
 	"lightcone/internal/analysis/metrics"
 	"lightcone/internal/availability"
 	"lightcone/internal/draw/chart"
@@ -20,11 +21,12 @@ import (
 	"lightcone/models/reliability"
 )
 
-// Study is the result of the command. As JSON, it is the report of the chosen point with two more keys.
+// Study is the result of the command. As JSON, it is the report of the chosen point with further keys.
 type Study struct {
 	*availability.Report
-	Goal   *goal.Answer `json:"goal,omitempty"`
-	Varied []variant    `json:"points,omitempty"`
+	Goal   *goal.Answer  `json:"goal,omitempty"`
+	Varied []variant     `json:"points,omitempty"`
+	Search *limit.Result `json:"search,omitempty"`
 
 	Chosen  Point  `json:"-"` // the point that the answer names, or without goals the first
 	Details string `json:"-"` // all results of that point, as text
@@ -49,7 +51,7 @@ func Judge(points []Point, goals []Goal) *Study {
 	s := &Study{Chosen: points[0], points: points, goals: goals}
 	var judged []goal.Candidate
 	for _, p := range points {
-		point := goal.Candidate{Label: p.Label()}
+		point := goal.Candidate{Label: p.Label(), Levels: p.Levels}
 		for _, g := range goals {
 			point.Proposals = append(point.Proposals, goal.Proposal{Estimate: g.check(p)})
 		}

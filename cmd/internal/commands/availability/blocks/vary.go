@@ -42,7 +42,7 @@ func Vary(source availability.DiagramText, factors []string) ([]Point, error) {
 			return nil, fmt.Errorf("lightcone: --vary is %q, want KEY=A,B,C, such as count=1,2,3 or db.mttr=1h,4h", factor)
 		case strings.Contains(list, ".."):
 			return nil, fmt.Errorf("lightcone: --vary is %q, want a list of values; a range needs a goal, "+
-				"ends in one unit, and neither --simulate nor a second --vary", factor)
+				"two different ends of one kind, and neither --simulate nor a second range", factor)
 		case slices.Contains(keys, key):
 			return nil, fmt.Errorf("lightcone: got --vary %s twice, want all its values in one list", key)
 		case len(points)*len(values) > maxPoints:

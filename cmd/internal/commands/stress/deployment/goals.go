@@ -257,8 +257,8 @@ func (t *Test) decide(points []*Point) *goal.Answer {
 		return nil
 	}
 	var judged []goal.Candidate
-	for _, p := range points {
-		j := goal.Candidate{Label: p.Label}
+	for i, p := range points {
+		j := goal.Candidate{Label: p.Label, Levels: t.points[i].levels}
 		if row := p.violation(); row != nil {
 			j.Violation = row.Violated
 		}
