@@ -293,6 +293,16 @@ checks:
     steps:
       - {test: ./experiments/tests/calibration, tier: full, run: Goal}
       - {test: ./cmd/command, tier: full, run: ^TestGoalRelations$ ^TestGoalsOfSoundSetups ^TestMetGoalsHoldInTheHistory ^TestVerdictsIgnoreOrderAndNeighbors ^TestOrderOfSites}
+  - name: limits
+    about: 20 searches for each of six noisy questions, and two for an exact one, bracket the true limits
+    protects: docs/goals.md#searching-a-range
+    changes:
+      - how a search chooses its values, or how a sweep judges a goal
+    level: soak
+    minutes: 15
+    seeded: true
+    steps:
+      - {test: ./experiments/tests/calibration, tier: full, run: ^TestSearchesBracket}
   - name: sharded-store
     about: the example of a store on several groups of Raft passes its hunts, and five of its planted bugs are found
     protects: code

@@ -46,6 +46,7 @@ var listed = []struct {
 	{"last-write-wins", "stale reads versus clock skew when wall clocks order the writes of a quorum store", lessons.LastWriteWins},
 	{"write-quorum", "availability of writes that need W of 5 replicas, compared with the binomial formula", nil},
 	{"failover-timeout", "downtime of primary-backup versus the failover timeout", lessons.FailoverTimeout},
+	{"election-timeouts", "the window of good election timeouts for Raft in three networks, found by a search", nil},
 	{"pingpong-loss", "attempts until a reply when each message is lost with probability p, compared with 1/(1-p)^2", nil},
 	{"raft-elections", "time to elect a leader versus the timeout range, with crashed servers and clock drift, compared with a model and a closed form", raftelections.New},
 	{"etcd-elections", "time to elect a leader in the built-in Raft and in etcd's, compared with a model", raftelections.New},

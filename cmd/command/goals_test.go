@@ -41,13 +41,13 @@ var goalOfLatency = []string{"raft", "--duration", "2s", "--seeds", "6", "--vary
 
 func TestGoalLeadsASweepAndSurvivesShards(t *testing.T) {
 	inEmptyDir(t)
-	const answer = "The first setting that meets write_latency_p50<50ms is network.latency=5ms: write_latency_p50 is 20"
+	const answer = "The goal write_latency_p50<50ms is met from network.latency=1ms to 5ms. At network.latency=5ms,"
 	whole := slices.Concat([]string{"sweep"}, goalOfLatency, []string{"-o", "whole"})
 	code, out, errs := lightcone(t, whole...)
 	require.Equal(t, exitPass, code, errs)
 	require.True(t, strings.HasPrefix(strings.Split(out, "\n")[2], answer), out)
 	require.Contains(t, goalFile(t, "whole", "goal-write-latency-p50.svg"), "goal: &lt; 50ms")
-	require.Regexp(t, `## Result\n+The first setting`, goalFile(t, "whole", "report.md"))
+	require.Regexp(t, `## Result\n+The goal write`, goalFile(t, "whole", "report.md"))
 	require.Contains(t, goalFile(t, "whole", "report.md"), `--set 'goals=["write_latency_p50<50ms"]'`)
 
 	code, saved := goalSweep(t, whole...) // from the saved results

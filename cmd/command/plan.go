@@ -92,7 +92,7 @@ func (c *command) planSweep(arg string, g gridFlags, dir string) error {
 	s.Watch = cli.MonitorMany(1) // the estimate executes runs
 	cost, err := estimate(s.Task(), e)
 	if err == nil && !g.yes {
-		err = allowed(s, cost, 1000)
+		err = allowed(s.Scenario.Name, e, cost, 1000)
 	}
 	if err == nil {
 		err = s.Check()
@@ -101,7 +101,7 @@ func (c *command) planSweep(arg string, g gridFlags, dir string) error {
 		return err
 	}
 	description := s.Scenario.Name + "  " + workOf(s)
-	if s.Searching() != "" { // a round needs the results of the one before
+	if e.IsSearch { // a round needs the results of the one before
 		description += " for at most " + prose.Count(e.Points, "shard")
 	}
 	return c.savePlan(dir, s.Plan().JSON(), description, cost.time)

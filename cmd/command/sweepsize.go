@@ -35,6 +35,9 @@ func workOf(s *sweep.Sweep) string { return cmp.Or(s.Searching(), extent(s.Exten
 
 // extent formats the size of a sweep, such as "11 points x 1000 seeds = 11000 runs".
 func extent(e sweep.Extent) string {
+	if e.IsSearch {
+		return fmt.Sprintf("a search of about %d runs", e.Most)
+	}
 	seeds, runs := strconv.Itoa(e.Most/e.Points), strconv.Itoa(e.Most)
 	if e.Least != e.Most {
 		seeds, runs = strconv.Itoa(e.Least/e.Points)+" to "+seeds, strconv.Itoa(e.Least)+" to "+runs
@@ -112,16 +115,12 @@ func possible(name string, e sweep.Extent) error {
 }
 
 // allowed returns an error if a sweep is too large to start without --yes.
-func allowed(s *sweep.Sweep, c cost, workers int) error {
-	if s.Extent().Most <= maxRuns && c.on(workers) <= maxTime {
+func allowed(name string, e sweep.Extent, c cost, workers int) error {
+	if e.Most <= maxRuns && c.on(workers) <= maxTime {
 		return nil
 	}
-	size := extent(s.Extent())
-	if s.Searching() != "" {
-		size = fmt.Sprintf("a search of about %d runs", s.Extent().Most)
-	}
 	return fmt.Errorf("lightcone: %s is %s, estimated at %s on %s and %s, want at most %d runs and %s; --yes runs it anyway",
-		s.Scenario.Name, size, cli.RoughDuration(c.on(workers)), prose.Count(workers, "core"), cli.RoughSize(c.bytes), maxRuns, cli.RoughDuration(maxTime))
+		name, extent(e), cli.RoughDuration(c.on(workers)), prose.Count(workers, "core"), cli.RoughSize(c.bytes), maxRuns, cli.RoughDuration(maxTime))
 }
 
 // spareMemory collects garbage more often if a sweep has large simulations or very many runs.

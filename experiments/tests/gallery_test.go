@@ -191,7 +191,14 @@ func foundBySweep(w *sweep.Swept, files []result.File) string {
 	var b strings.Builder
 	total, _ := w.Runs()
 	fmt.Fprintf(&b, "\nThe sweep: %d points, %d runs, seeds %s, digest `%s`.\n", len(w.Table.Points), total, w.Sweep.Seeds(), w.Digest())
-	if s := w.Summary(nil); s.Overview != nil {
+	s := w.Summary(nil)
+	if s.Search != nil {
+		fmt.Fprintf(&b, "\n`%s`:\n\n", strings.Join(s.Goal.Goals, "` and `"))
+		for _, series := range s.Search.Series {
+			fmt.Fprintf(&b, "* %s: %s.\n", series.Label, series.Answer)
+		}
+	}
+	if s.Overview != nil {
 		writeGrid(&b, s.Overview[0], s.Overview[1:])
 		fmt.Fprintf(&b, "\n%s\n", strings.Join(s.Findings, "\n\n"))
 	}

@@ -34,7 +34,11 @@ func (s *Sweep) levels() document.Problems {
 }
 
 // levelPoints returns the first point, and the points that differ from it in the level of one factor, in grid order.
+// The points of a search form no grid, so it returns all of them.
 func (s *Sweep) levelPoints() []int {
+	if s.listed != nil {
+		return slices.Collect(pool.UpTo(len(s.listed)))
+	}
 	points, step := []int{0}, 1
 	for _, f := range slices.Backward(s.Factors) {
 		for l := 1; l < len(f.Levels); l++ {

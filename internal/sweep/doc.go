@@ -30,6 +30,8 @@
 // extent that the settings keep the random choices aligned. Differences from a baseline are computed seed by seed, and
 // have narrower confidence intervals than the points themselves. Adding a level changes no other row.
 //
+// A range without count or step is searched for the values that meet the goals; see search.go and package limit.
+//
 // The number of seeds is either fixed, or grows until a relative precision is reached (grid.Seeds). The stopping rule
 // is checked only occasionally, and its confidence intervals cover slightly less than 95 % (see [Sweep.Task]). The
 // "until" key ends a run when a property first holds. If it never holds, the metric "time until" is missing, not 0. The

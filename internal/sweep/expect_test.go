@@ -182,7 +182,7 @@ func stopping(t testing.TB, seeds string) *Sweep {
 // The stopping rule is checked whenever the number of runs has grown by half, and depends on nothing else.
 func TestSequentialLooks(t *testing.T) {
 	s := stopping(t, "precision: 1%, at-least: 20, at-most: 200")
-	require.Equal(t, Extent{1, 20, 200}, s.Extent())
+	require.Equal(t, Extent{Points: 1, Least: 20, Most: 200}, s.Extent())
 	require.True(t, s.Task().Sequential)
 	r := rand.New(rand.NewPCG(1, 1))
 	xs, looks := stopped(s, r.ExpFloat64)

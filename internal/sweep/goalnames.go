@@ -26,6 +26,7 @@ func (g namedGoal) isYearly() bool { return g.quantity.ID == metrics.YearlyDownt
 
 // goals returns the scenario's goals, given the names of the metrics that its runs have.
 func (s *Sweep) goals(have []string) (list []namedGoal) {
+	s = s.root() // a name means the same in every round of a search
 	for _, text := range s.Scenario.Goals {
 		written, _ := metrics.ParseGoal(text) // reading the scenario has checked it
 		written.Metric = meter.AlsoCalled(written.Metric)

@@ -107,14 +107,14 @@ func (s *Sweep) Derived() []string { return s.ofFirstPoints((*scenario.Scenario)
 func (s *Sweep) columnsWith(choice string) string {
 	var with []string
 	columns := s.Factors[0].Levels
-	for point := range min(s.Extent().Points, maxAsked) {
+	for point := range min(s.size(), maxAsked) {
 		label := columns[s.Point(point).Levels[0]].Label
 		if at, err := s.cache.get(s, point); err == nil && slices.Contains(at.Choices(), choice) && !slices.Contains(with, label) {
 			with = append(with, label)
 		}
 	}
 	namesItsColumn := len(with) == 1 && strings.HasPrefix(choice, with[0]+" ")
-	if len(with) == len(columns) || namesItsColumn || s.Extent().Points > maxAsked {
+	if len(with) == len(columns) || namesItsColumn || s.size() > maxAsked {
 		return ""
 	}
 	return " for " + prose.And(with)

@@ -102,16 +102,20 @@ const checkedPoints = 100
 
 // Extent is the size of a sweep: its number of points, and its minimum and maximum number of runs. The last two differ
 // if a precision decides the number of seeds.
-type Extent struct{ Points, Least, Most int }
+type Extent struct {
+	Points, Least, Most int
+	// IsSearch says that Points counts the series of a search, that Least is the runs of its scan, and that Most is an estimate.
+	IsSearch bool
+}
 
-// Extent returns the size of the sweep. For a search, it has the number of series, the runs of the scan, and an estimate of all runs.
+// Extent returns the size of the sweep.
 func (s *Sweep) Extent() Extent {
 	if s.search != nil {
 		return s.search.extent()
 	}
 	least, most := s.Seeds().Bounds()
 	n := s.size()
-	return Extent{n, n * least, n * most}
+	return Extent{Points: n, Least: n * least, Most: n * most}
 }
 
 // Population returns the largest number of nodes in any run, based on the scenario and on any factor that varies the

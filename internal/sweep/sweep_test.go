@@ -63,7 +63,7 @@ func worked(t testing.TB, s *Sweep, workers int) *Swept {
 // The grid is the product of the factors in declaration order, and the first factor varies slowest.
 func TestGridOrder(t *testing.T) {
 	s := sweepOf(t, lossy+"  params.retry: [50ms, 100ms]\n", Options{})
-	require.Equal(t, Extent{12, 240, 240}, s.Extent())
+	require.Equal(t, Extent{Points: 12, Least: 240, Most: 240}, s.Extent())
 	var labels []string
 	for i := range s.Extent().Points {
 		p := s.Point(i)

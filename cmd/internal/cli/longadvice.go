@@ -138,7 +138,7 @@ func (q *Question) scenarios(o sweep.Options) (list []*scenario.Scenario) {
 		return nil
 	}
 	const maxPoints = 100
-	for point := range min(w.Extent().Points, maxPoints) {
+	for point := range min(w.Scenario.Vary.Size(), maxPoints) {
 		at, err := w.At(w.Point(point))
 		if err != nil {
 			return nil

@@ -2,6 +2,7 @@ package goal
 
 import (
 	"math"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -95,7 +96,7 @@ func TestDistanceOfAShareComparesWhatIsMissing(t *testing.T) {
 	require.Less(t, bound(t, "a<=0", "").Distance(1), bound(t, "a<=0", "").Distance(2))
 }
 
-func TestAnswerNamesTheFirstOrTheClosest(t *testing.T) {
+func TestAnswerNamesThoseThatMeetOrTheClosest(t *testing.T) {
 	point := func(label string, j Judgment, distance float64) Candidate {
 		return Candidate{Label: label, Proposals: []Proposal{{Estimate: Finding{Judgment: j, Value: "v", Distance: distance, Why: "why"}}}}
 	}
@@ -108,15 +109,35 @@ func TestAnswerNamesTheFirstOrTheClosest(t *testing.T) {
 		line   string
 		code   int
 	}{
-		{[]Candidate{far, open, good, point("better", Met, 0.1), open}, "The first setting that meets a<2 is good: a is v. Undecided before it: open.", 0},
+		{[]Candidate{far, open, good, point("better", Met, 0.1), open}, "The goal a<2 is met at good and at better. At good, a is v. Undecided: open; open.", 0},
 		{[]Candidate{far, near, far}, "No setting meets a<2. The closest is near: a is v; why.", 1},
 		{[]Candidate{near, open}, "No setting is known to meet a<2. The closest is open, which is undecided: a is v; why.", 4},
-		{[]Candidate{broken, good}, "The first setting that meets a<2 is good: a is v. A check is violated at broken.", 1},
+		{[]Candidate{broken, good}, "The goal a<2 is met at good: a is v. A check is violated at broken.", 1},
 		{[]Candidate{broken, far}, "No setting meets a<2. The closest is far: a is v; why. A check is violated at broken.", 1},
 		{[]Candidate{broken}, `The goal a<2 is missed: it violates the check "agreement".`, 1},
 	} {
 		a := Decide([]Goal{{"a", "<", "2"}}, c.points, "setting")
 		require.Equal(t, c.line, a.Line)
 		require.Equal(t, c.code, a.ExitCode, c.line)
+	}
+}
+
+func TestAnswerJoinsAdjacentValues(t *testing.T) {
+	for list, want := range map[string]string{ // a star marks what meets the goal
+		"r=50/s* r=60/s* r=70/s r=80/s* r=55/s*":     "from r=50/s to 60/s and at r=80/s",
+		"n=3* n=5* n=7*":                             "at n=3, at n=5 and at n=7",
+		"n=3* n=4* n=5* n=6":                         "from n=3 to 5",
+		"t=1s* t=500ms t=100ms* t=2s*":               "at t=100ms and from t=1s to 2s",
+		"p=x* p=y*":                                  "at p=x and at p=y",
+		"r=1,p=x* r=1,p=y r=2,p=x* r=2,p=y* r=3,p=x": "from r=1 to 2 with p=x; at r=2, p=y",
+	} {
+		var candidates []Candidate
+		for _, word := range strings.Fields(list) {
+			word, isMet := strings.CutSuffix(word, "*")
+			levels := strings.Split(word, ",")
+			f := Finding{Judgment: map[bool]Judgment{true: Met, false: Missed}[isMet]}
+			candidates = append(candidates, Candidate{Label: strings.Join(levels, ", "), Levels: levels, Proposals: []Proposal{{Estimate: f}}})
+		}
+		require.Contains(t, Decide([]Goal{{"a", "<", "2"}}, candidates, "setting").Line, "is met "+want+". At ")
 	}
 }

@@ -145,14 +145,14 @@ func (s *Series) notes() (notes []string) {
 	}
 	var hard []string
 	for _, g := range s.gaps() {
-		isWide := s.IsWhole || !g.isBounded() || !s.isNarrow(g.low, g.high, s.rules.width)
-		isAtAnswer := !s.isEdge(g) || s.IsWhole // a wide bracket says it all
-		if isWide && isAtAnswer && slices.ContainsFunc(g.undecided, func(v float64) bool { return s.last(v).Seeds >= s.rules.mostSeeds() }) {
+		const usual = 3 // widths; with noise, most brackets end up wider than one
+		isWide := s.IsWhole || !s.isEdge(g) || !s.isNarrow(g.low, g.high, usual*s.rules.width)
+		if isWide && slices.ContainsFunc(g.undecided, func(v float64) bool { return s.last(v).Seeds >= s.rules.mostSeeds() }) {
 			hard = append(hard, s.stretchOf(g.undecided))
 		}
 	}
 	if hard != nil {
-		notes = append(notes, fmt.Sprintf("Undecided %s%s; --seeds %d may decide more.", prose.And(hard), with, 4*s.rules.seeds))
+		notes = append(notes, fmt.Sprintf("Undecided %s%s; --seeds %d or longer runs may decide more.", prose.And(hard), with, 4*s.rules.seeds))
 	}
 	for _, stuck := range s.blockedStretches() {
 		findings := s.last(stuck[0]).Point.Findings
