@@ -15,6 +15,8 @@ type decisions struct {
 	p, q  []float64 // the probabilities that the component at each level is up and down
 	pools []pool
 
+	standbys map[*standbyLife]standbyPoint // the last result of standbyAt for each life
+
 	monotone bool // no component failure brings the system up
 }
 

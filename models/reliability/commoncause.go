@@ -106,9 +106,12 @@ func CommonCause(m int, p Part, letters ...float64) ([]*Diagram, error) {
 	if err := checkCommonCause(m, p, letters); err != nil {
 		return nil, err
 	}
+	if p.standby != nil {
+		return nil, fmt.Errorf("reliability: CommonCause: %q is a standby group, want a component with a constant failure rate", p.Name)
+	}
 	c := commonCauses(p.settled(), m, letters)
 	kids := make([][]*Diagram, m)
-	for i, d := range Copies(m, Part{p.Name, c.alone.Q, c.alone.MTTF, c.alone.MTTR}) {
+	for i, d := range Copies(m, Part{Name: p.Name, Q: c.alone.Q, MTTF: c.alone.MTTF, MTTR: c.alone.MTTR}) {
 		kids[i] = []*Diagram{d}
 	}
 	for _, e := range c.events {

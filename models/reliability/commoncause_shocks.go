@@ -7,7 +7,7 @@ import (
 )
 
 // Lifetime returns the mean time to system failure without repair, in hours. All components start up and have
-// exponential lifetimes with their MTTF. The result has about 12 correct digits. It returns an error if a relevant
+// exponential lifetimes with their MTTF, as do the units of standby groups. The result has about 12 correct digits. It returns an error if a relevant
 // component has no MTTF or the system is too large.
 func (d *Diagram) Lifetime() (float64, error) {
 	c, err := d.compile(maxNodes)
@@ -83,6 +83,9 @@ func (c *decisions) survival(t float64) (p, q []float64) {
 		p[level], q[level] = 1-c.parts[part].Q, c.parts[part].Q
 		if c.repeatsLevel(level) {
 			p[level], q[level] = p[level-1], q[level-1]
+		} else if l := c.parts[part].life(); l != nil {
+			now := c.standbyAt(l, t)
+			p[level], q[level] = now.up, now.down
 		} else if mttf := c.parts[part].MTTF; mttf > 0 {
 			p[level], q[level] = exp(-t/mttf), -expm1(-t/mttf)
 		}

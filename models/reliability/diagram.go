@@ -14,6 +14,8 @@ type Part struct {
 	// MTTF and MTTR are the mean times to failure and to repair, or both 0 if unknown. If they are set, Q is MTTR /
 	// (MTTF + MTTR) and may be left 0. MTTR is +Inf for a component that is never repaired, whose Q is therefore 1.
 	MTTF, MTTR float64
+
+	standby *standby // set if the component is a standby group; MTTF is then its mean life, which is not exponential
 }
 
 // Unrepaired reports whether the component stays down once it fails.
@@ -59,6 +61,9 @@ func (p Part) Validate() error {
 	}
 	if q := p.settled().Q; len(errs) == 0 && p.MTTF > 0 && p.Q != 0 && math.Abs(p.Q-q) > 1e-9*q {
 		wrong("Q", p.Q, fmt.Sprintf("%v, the value implied by MTTF and MTTR", q))
+	}
+	if l := p.life(); l != nil && (p.MTTF != l.mean || !p.Unrepaired()) {
+		errs = append(errs, fmt.Errorf("reliability: Part %q: the mean times of a standby group were changed, want those of its units", p.Name))
 	}
 	return errors.Join(errs...)
 }
@@ -276,16 +281,25 @@ func (d *Diagram) nameParts() (errs []error) {
 		}
 		seen[n.name] = true
 	}
-	next := 1
+	for _, p := range d.parts {
+		g, _ := p.Standby()
+		for _, unit := range g.Units {
+			seen[unit.Name] = true
+		}
+	}
+	last := map[string]int{}
 	for i := range d.parts {
-		if d.parts[i].Name != "" {
-			continue
+		p := &d.parts[i]
+		stem := "part"
+		if p.standby != nil {
+			stem = "standby"
 		}
-		for seen["part"+strconv.Itoa(next)] {
-			next++
+		for p.Name == "" {
+			last[stem]++
+			if name := stem + strconv.Itoa(last[stem]); !seen[name] {
+				p.Name = name
+			}
 		}
-		d.parts[i].Name = "part" + strconv.Itoa(next)
-		next++
 	}
 	return errs
 }
@@ -294,6 +308,7 @@ func (d *Diagram) nameParts() (errs []error) {
 func (d *Diagram) Validate() error { return d.err }
 
 // Parts returns the distinct components, in the order of the text. Unnamed ones are called part1, part2 and so on.
+// A standby group is one component, and is called standby1 and so on if it has no name.
 func (d *Diagram) Parts() []Part { return append([]Part(nil), d.parts...) }
 
 // Unused returns the names that the text defines but the system does not use.

@@ -21,8 +21,9 @@ func (c *decisions) firstBounds(estimate float64) (low, high float64) {
 
 	// Whatever its state, the system is down t hours later with at least the probability that it has when it starts with
 	// all components up. On average, it therefore takes at most 1/down periods of t hours to find the system down.
+	// That does not hold for a standby group, which may last longer once a risky switchover has succeeded.
 	high = c.firstCeiling()
-	for t := c.firstPartFailure() / 4; t < high; t = float64(t * 1.5) {
+	for t := c.firstPartFailure() / 4; t < high && !c.hasStandby(); t = float64(t * 1.5) {
 		down, _, _ := c.moment(t)
 		high = min(high, t/down)
 	}
@@ -71,11 +72,14 @@ func (c *decisions) firstCeiling() float64 {
 	return availability / float64(scale*rate)
 }
 
-// firstPartFailure returns the mean time until some component fails, if all are up.
+// firstPartFailure returns the mean time until some component fails, if all are up. For a standby group, it counts the
+// highest rate at which its units can fail.
 func (c *decisions) firstPartFailure() float64 {
 	rate := 0.
 	for _, p := range c.parts {
-		if p.MTTF > 0 {
+		if l := p.life(); l != nil {
+			rate += l.fastest
+		} else if p.MTTF > 0 {
 			rate += 1 / p.MTTF
 		}
 	}

@@ -5,8 +5,7 @@ import "math"
 // Given returns the diagram with one component, an index into Parts, fixed as up or down. By pivotal decomposition, U =
 // Q U(down) + (1 - Q) U(up), where U is the system's unavailability and Q is the component's.
 func (d *Diagram) Given(part int, up bool) *Diagram {
-	p := d.parts[part]
-	p.MTTF, p.MTTR, p.Q = 0, 0, 1
+	p := Part{Name: d.parts[part].Name, Q: 1}
 	if up {
 		p.Q = 0
 	}
@@ -36,7 +35,7 @@ func (d *Diagram) Dual() *Diagram {
 			n.part.Q = 1 - n.part.Q
 			n.part.MTTF, n.part.MTTR = n.part.MTTR, n.part.MTTF
 			if n.part.MTTF == 0 || math.IsInf(n.part.MTTF, 1) {
-				n.part.MTTF, n.part.MTTR = 0, 0
+				n.part = Part{Name: n.part.Name, Q: n.part.Q}
 			}
 		case opSeries:
 			n.op = opParallel

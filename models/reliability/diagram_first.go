@@ -83,6 +83,10 @@ func (c *decisions) first() float64 {
 			}
 			steady = max(steady, float64(settled*relaxation))
 		}
+		g, _ := x.Standby()
+		for _, unit := range g.Units { // a spare that is rarely reached may last far longer than the group's mean
+			steady = max(steady, float64(settled*unit.MTTF))
+		}
 	}
 	if math.IsInf(shortest, 1) {
 		shortest, steady = 0, 0

@@ -39,6 +39,10 @@ func (f *formatter) nameAll(d *Diagram) {
 	}
 	for _, p := range d.parts {
 		taken[p.Name] = true
+		g, _ := p.Standby()
+		for _, unit := range g.Units {
+			taken[unit.Name] = true
+		}
 	}
 	part, next := 0, 0
 	for i, n := range d.blocks {
@@ -87,14 +91,40 @@ func (f *formatter) item(n *node) {
 		}
 		f.done[n] = true
 	}
-	if n.op == opPart {
+	if n.op == opPart && n.part.standby == nil {
 		f.part(n.part, name)
 		return
 	}
 	if name != "" {
 		f.write("=")
 	}
+	if g, ok := n.part.Standby(); ok {
+		f.standby(g)
+		return
+	}
 	f.block(n)
+}
+
+func (f *formatter) standby(g StandbyGroup) {
+	f.write("standby(")
+	for i, unit := range g.Units {
+		if i > 0 {
+			f.write(", ")
+		}
+		if standbyOptions[unit.Name] != "" {
+			f.write(strconv.Quote(unit.Name))
+		} else if unit.Name != "" {
+			f.write(formatName(unit.Name))
+		}
+		f.part(unit, unit.Name)
+	}
+	if g.Switch != 1 {
+		f.write(", switch=", strconv.FormatFloat(g.Switch, 'g', -1, 64))
+	}
+	if g.Dormant != 0 {
+		f.write(", dormant=", strconv.FormatFloat(g.Dormant, 'g', -1, 64))
+	}
+	f.write(")")
 }
 
 // part writes a component's definition after its name.

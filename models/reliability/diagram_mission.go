@@ -33,14 +33,8 @@ const chainStates = 256
 // Mission analyzes the system over a mission of the given length in hours. It returns an error if the system depends on
 // a component that has no MTTF and MTTR, or if the diagram is invalid or too large.
 func (d *Diagram) Mission(hours float64) (Mission, error) {
-	if !(hours > 0 && hours <= math.MaxFloat64/4) {
-		return Mission{}, fmt.Errorf("reliability: Mission: hours is %v, want more than 0, and finite", hours)
-	}
-	c, err := d.compile(maxNodes)
+	c, err := d.compileMission(hours)
 	if err != nil {
-		return Mission{}, err
-	}
-	if err := c.timed("Mission"); err != nil {
 		return Mission{}, err
 	}
 	m := Mission{Hours: hours}
@@ -59,6 +53,18 @@ func (d *Diagram) Mission(hours float64) (Mission, error) {
 	return m, nil
 }
 
+// compileMission compiles the diagram, and checks that it can be analyzed over a mission of some hours.
+func (d *Diagram) compileMission(hours float64) (*decisions, error) {
+	if !(hours > 0 && hours <= math.MaxFloat64/4) {
+		return nil, fmt.Errorf("reliability: Mission: hours is %v, want more than 0, and finite", hours)
+	}
+	c, err := d.compile(maxNodes)
+	if err != nil {
+		return nil, err
+	}
+	return c, c.timed("Mission")
+}
+
 // repairs reports whether any component is repaired.
 func (c *decisions) repairs() bool {
 	return slices.ContainsFunc(c.parts, func(p Part) bool { return p.MTTF > 0 && !p.Unrepaired() })
@@ -70,6 +76,9 @@ func (c *decisions) point(t float64) (p, q []float64) {
 	for level, part := range c.part {
 		if c.repeatsLevel(level) {
 			p[level], q[level] = p[level-1], q[level-1]
+		} else if l := c.parts[part].life(); l != nil {
+			now := c.standbyAt(l, t)
+			p[level], q[level] = now.up, now.down
 		} else {
 			p[level], q[level] = c.parts[part].point(t)
 		}
@@ -85,6 +94,9 @@ func (c *decisions) repeatsLevel(level int) bool {
 // point returns the probabilities that the component is up and down at time t, given that it is up at 0.
 func (p Part) point(t float64) (up, down float64) {
 	switch {
+	case p.standby != nil:
+		now := p.standby.life.at(t)
+		return now.up, now.down
 	case p.MTTF > 0 && p.MTTR > 0:
 		rate := float64(t * (1/p.MTTF + 1/p.MTTR))
 		return p.MTTF/(p.MTTF+p.MTTR) + float64(p.Q*exp(-rate)), float64(p.Q * -expm1(-rate))
@@ -97,8 +109,17 @@ func (p Part) point(t float64) (up, down float64) {
 // After returns a snapshot of the diagram the given number of hours after all components were up. Each component's Q
 // becomes its probability of being down at that time. Components without an MTTF and MTTR are unchanged.
 func (d *Diagram) After(hours float64) *Diagram {
+	part := -1
 	return d.rebuild(func(n *node) {
-		if n.op == opPart && n.part.MTTF > 0 {
+		if n.op != opPart {
+			return
+		}
+		part++
+		if n.part.standby != nil { // or an unnamed group would be numbered among the other components
+			n.name = d.parts[part].Name
+			n.part.Name = n.name
+		}
+		if n.part.MTTF > 0 {
 			_, q := n.part.point(hours)
 			n.part = Part{Name: n.part.Name, Q: q}
 		}
@@ -110,7 +131,9 @@ func (c *decisions) moment(t float64) (down, up, frequency float64) {
 	c.p, c.q = c.point(t)
 	downs, ups := c.probabilities()
 	for part, b := range c.birnbaum(downs, ups) {
-		if mttf := c.parts[part].MTTF; mttf > 0 && b > 0 {
+		if l := c.parts[part].life(); l != nil {
+			frequency += float64(b * c.standbyAt(l, t).density)
+		} else if mttf := c.parts[part].MTTF; mttf > 0 && b > 0 {
 			frequency += float64(b*c.p[c.level[part]]) / mttf
 		}
 	}
@@ -118,8 +141,9 @@ func (c *decisions) moment(t float64) (down, up, frequency float64) {
 }
 
 // integrate integrates over the mission with the 5-point Gauss rule. The first integration interval is a fraction of
-// the shortest mean time, and later ones grow geometrically.
-func (c *decisions) integrate(m *Mission) {
+// the shortest mean time, and later ones grow geometrically. It returns the approximate survival curve, with a point for
+// each interval.
+func (c *decisions) integrate(m *Mission) []SurvivalPoint {
 	shortest := min(m.Hours, c.firstPartFailure()) // a long series fails much sooner than any one of its components
 	for _, p := range c.parts {
 		if p.MTTR > 0 {
@@ -129,6 +153,7 @@ func (c *decisions) integrate(m *Mission) {
 	start, _, _ := c.moment(0)
 	hazard := 0.
 	m.FailedLow = start
+	curve := []SurvivalPoint{{0, start}}
 	for from, piece := 0., max(shortest/4, float64(m.Hours*1e-12)); from < m.Hours; {
 		step := c.gentlePart(from, piece)
 		piece += step / 4
@@ -144,19 +169,21 @@ func (c *decisions) integrate(m *Mission) {
 			}
 			m.FailedLow = max(m.FailedLow, down)
 		}
+		m.Failed = start + float64((1-start)*-expm1(-hazard))
+		curve = append(curve, SurvivalPoint{to, m.Failed})
 		from = to
 	}
 	m.Unavailability, _, _ = c.moment(m.Hours)
 	m.FailedLow = max(m.FailedLow, m.Unavailability)
 	m.FailedHigh = start + m.Failures
-	m.Failed = start + float64((1-start)*-expm1(-hazard))
+	return curve
 }
 
 // gentlePart returns how much of an interval one step of the integration may take. A block that counts very many
-// components goes from surely up to surely down within a few percent of the time.
+// components goes from surely up to surely down within a few percent of the time. So does a standby group with many units.
 func (c *decisions) gentlePart(from, length float64) float64 {
 	const many, negligible = 256, 1e-20
-	if len(c.parts) <= many {
+	if len(c.parts) <= many && !c.hasStandby() {
 		return length
 	}
 	before, _, _ := c.moment(from)
@@ -169,22 +196,29 @@ func (c *decisions) gentlePart(from, length float64) float64 {
 
 // chainFailed uses the full Markov chain to compute the probability that a small system has been down.
 func (d *Diagram) chainFailed(hours float64) (float64, bool) {
-	const limit = 2e5 // expected jumps within the mission
-	moves := 0.
-	for _, p := range d.parts {
-		if p.MTTF > 0 && p.MTTR > 0 {
-			moves += hours/p.MTTF + hours/p.MTTR
-		}
-	}
-	if moves > limit {
-		return 0, false
-	}
-	chain, failed, ok := d.untilFailed()
+	chain, failed, ok := d.missionChain(hours)
 	if !ok {
 		return 0, false
 	}
 	p, err := chain.Passage(chain.At(0), failed, hours)
 	return p, err == nil
+}
+
+// missionChain is like untilFailed, but ok is also false if a mission of some hours would take too long to solve.
+func (d *Diagram) missionChain(hours float64) (chain *Chain, failed func(state int) bool, ok bool) {
+	const limit = 2e5 // expected jumps within the mission
+	moves := 0.
+	for _, p := range d.parts {
+		if l := p.life(); l != nil {
+			moves += float64(hours * l.fastest)
+		} else if p.MTTF > 0 && p.MTTR > 0 {
+			moves += hours/p.MTTF + hours/p.MTTR
+		}
+	}
+	if moves > limit {
+		return nil, nil, false
+	}
+	return d.untilFailed()
 }
 
 // untilFailed returns the Markov chain of a small system that starts with all components up, and a predicate for its
@@ -196,25 +230,35 @@ func (d *Diagram) untilFailed() (chain *Chain, failed func(state int) bool, ok b
 			return nil, nil, false
 		}
 	}
-	// A state is a number with a digit for each class, which counts its components that are down.
+	// A state is a number with a digit for each class, which counts its components that are down. A standby group
+	// is a class of its own, whose digit is the state of the group.
 	classes := d.interchangeable()
 	place := make([]int, len(classes))
+	base := make([]int, len(classes))
 	size := 1
 	for i, class := range classes {
 		place[i] = size
-		size *= len(class) + 1
+		base[i] = len(class) + 1
+		if l := d.parts[class[0]].life(); l != nil {
+			base[i] = len(l.from)
+		}
+		size *= base[i]
 		if size > chainStates {
 			return nil, nil, false
 		}
 	}
-	downIn := func(state, class int) int { return state / place[class] % (len(classes[class]) + 1) }
+	digit := func(state, class int) int { return state / place[class] % base[class] }
 	works := func(state int) bool {
 		up := make([]bool, len(d.parts))
 		for i, p := range d.parts {
 			up[i] = p.MTTF > 0 || p.Q < 1
 		}
 		for i, class := range classes {
-			for _, part := range class[:downIn(state, i)] {
+			if d.parts[class[0]].standby != nil {
+				up[class[0]] = digit(state, i) != groupFailed
+				continue
+			}
+			for _, part := range class[:digit(state, i)] {
 				up[part] = false
 			}
 		}
@@ -225,18 +269,27 @@ func (d *Diagram) untilFailed() (chain *Chain, failed func(state int) bool, ok b
 		if from == down || !works(from) {
 			return
 		}
+		fail := func(to int, rate float64) {
+			if !works(to) {
+				to = down
+			}
+			move(to, rate)
+		}
 		for i, class := range classes {
 			p := d.parts[class[0]]
-			broken := downIn(from, i)
+			if l := p.life(); l != nil {
+				now := digit(from, i)
+				for _, t := range l.from[now] {
+					fail(from+(t.to-now)*place[i], t.rate)
+				}
+				continue
+			}
+			broken := digit(from, i)
 			if broken > 0 {
 				move(from-place[i], float64(broken)/p.MTTR)
 			}
 			if broken < len(class) {
-				to := from + place[i]
-				if !works(to) {
-					to = down
-				}
-				move(to, float64(len(class)-broken)/p.MTTF)
+				fail(from+place[i], float64(len(class)-broken)/p.MTTF)
 			}
 		}
 	})
@@ -270,7 +323,7 @@ func (d *Diagram) interchangeable() (classes [][]int) {
 			continue
 		}
 		k := kind{n, n.part.MTTF, n.part.MTTR}
-		if len(parents[i]) == 1 && slices.Contains([]op{opSeries, opParallel, opKofN}, parents[i][0].op) {
+		if n.part.standby == nil && len(parents[i]) == 1 && slices.Contains([]op{opSeries, opParallel, opKofN}, parents[i][0].op) {
 			k.block = parents[i][0]
 		}
 		if _, ok := classOf[k]; !ok {

@@ -10,8 +10,8 @@
 // distribution is called a Law.
 //
 //   - Block diagrams: build them with Parse, Series, Parallel, KofN, Vote, Network, Grid, Not and Xor, and analyze them
-//     with Evaluate, Importance, CutSets, Mission and FirstFailure. Solve shares work between analyses. ParseTree reads
-//     fault trees in the Open-PSA Model Exchange Format.
+//     with Evaluate, Importance, CutSets, Mission, SurvivalCurve and FirstFailure. Solve shares work between analyses.
+//     ParseTree reads fault trees in the Open-PSA Model Exchange Format.
 //   - Markov chains: Chain computes steady-state and transient probabilities, absorption and lumping. Repairable,
 //     Leader and other models build on it.
 //   - Lifetime and repair distributions: hazard rates, residual life, fitting with censoring, Kaplan-Meier.
@@ -21,13 +21,13 @@
 //
 // # Assumptions
 //
-// Basic components are independent; common causes and failure domains are modeled as extra components. Diagrams are
-// monotone unless they use Not or Xor. Each component of a diagram has its own repair crew or is never repaired.
-// Mission, FirstFailure and Lifetime assume exponential distributions.
+// Basic components are independent; common causes and failure domains are modeled as extra components, and a
+// [StandbyGroup] as one component. Diagrams are monotone unless they use Not or Xor. Each component of a diagram has
+// its own repair crew or is never repaired. Mission, FirstFailure and Lifetime assume exponential distributions.
 //
 // # Limitations
 //
-// Diagrams cannot model standby, failure sequences or shared repair crews. Chains can, if their states can be
+// Diagrams cannot model standby with repair, failure sequences or shared repair crews. Chains can, if their states can be
 // enumerated. Nothing here models aging across repairs, or human error.
 //
 // # References

@@ -18,7 +18,7 @@ func (d Domain) Blocks() []*Diagram { return d.blocks(nil) }
 
 func (d Domain) blocks(around []*Diagram) []*Diagram {
 	if d.Q != 0 || d.MTTF != 0 || d.MTTR != 0 {
-		around = append(around[:len(around):len(around)], Leaf(Part{d.Name, d.Q, d.MTTF, d.MTTR}))
+		around = append(around[:len(around):len(around)], Leaf(Part{Name: d.Name, Q: d.Q, MTTF: d.MTTF, MTTR: d.MTTR}))
 	}
 	var list []*Diagram
 	for _, p := range d.Parts {

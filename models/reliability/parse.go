@@ -45,12 +45,16 @@ const (
 //	separated(from, to, ...)                              no path of failed links connects the terminals
 //	grid(rows, columns, items)                            one whole row works, and one item in every row
 //	not(item)  xor(items)                                 the item does not work; an odd number of items work
+//	standby(items, switch=s, dormant=f)                   one unit is active, and the spares take over in turn
 //	common(beta=b, gamma=c, ..., items)                   identical components with common causes (Greek letters)
 //	in(domain, items)                                     items that are down when their domain is down
 //
 // Inside not and xor, a=0.9 is an item named a. A component may itself be named not or xor: "not"(mttf=9h). To negate
 // an unnamed component, write not(part(mttf=9h)). The ambiguous form not(mttf=9h) is rejected unless not is used as a
 // name elsewhere.
+//
+// The items of standby are components with mttf alone, which occur nowhere else. switch is 1 and dormant is 0 unless
+// they are given; see [StandbyGroup]. A component may itself be named standby: standby(mttf=9h).
 //
 // A name is a letter or _ followed by letters, digits, _ and ., or any text in double quotes.
 //
@@ -91,6 +95,7 @@ const (
 	exprCopies
 	exprBlock
 	exprGroup // common or in
+	exprStandby
 )
 
 // expr is a node of the syntax tree.
@@ -111,6 +116,8 @@ type expr struct {
 	// For a group: its parameters or its domain.
 	greek  []float64
 	domain *expr
+
+	standby StandbyGroup // exprStandby: its options
 }
 
 // parser is a recursive descent parser with one token of lookahead.
@@ -296,6 +303,9 @@ func (p *parser) block() *expr {
 			return nil
 		}
 		return e
+	}
+	if p.opensStandby(t) {
+		return p.standby(t)
 	}
 	return p.component(t)
 }

@@ -20,6 +20,8 @@ func FuzzParse(f *testing.F) {
 		"parallel(common(beta=0.1, gamma=0.3, a=0.9, b=0.9, c=0.9))", "vote(3, 2: 0.99, 3 * 0.9)", "grid(2, 3, 6 * 0.9)", "bridge(5 * x=0.9)",
 		"network(s, t, s-a: 0.9, a->t: x=0.9, 1-s: 0.9, a: 0.99, 1-t: x)", "separated(s, t, s-t: 0.1)", `"eu-west 1"(q=0.5)`, "10*(10*(10*(10*0.9)))", "not((a=0.9)); xor(0.5, not(x(mttf=1h)))",
 		"x(MTBF=9h, mu=2/d)", "x(λ=5/1e6h, μ=1/8)", "x(lambda=1e-320/", "xor(lambda=0.1, mu=0.2)", "standby(x(mttf=weibull(2, 9h)), 0.9)",
+		"standby(2 * unit(mttf=1000h), switch=0.9)", "a(mttf=1h); g=standby(dormant=10%, a, \"switch\"(lambda=1e-9)); kofn(2, g, 2 * standby(2 * part(mttf=1y)), g)",
+		"standby=standby(standby1(mttf=1h), switch=0); standby(switch=", "a(mttf=1h); series(a, standby(a, a))",
 		"series(0.9,, 0.8", "a=series(b, 0.9); b=series(a)", "kofn(4, 0.9)", "db(mttf=0h, mttr=1h)", "series(a=1.5, (b))", "(((((0.9)))))", "0.99999999999999999999999999",
 	} {
 		mutants.Add(f, text)

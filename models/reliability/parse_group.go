@@ -154,6 +154,10 @@ func (r *resolver) partsOf(g *group) ([]*node, bool) {
 				r.wrong(y.expr.at, y.expr.at.quoted(), "a component: only components have common causes")
 				return nil, false
 			}
+			if n.part.standby != nil {
+				r.wrong(y.expr.at, "a standby group in common", "a component with a constant failure rate; put the common cause in series with the groups")
+				return nil, false
+			}
 			if first := append(list, n)[0].part; first.Q != n.part.Q || first.MTTF != n.part.MTTF || first.MTTR != n.part.MTTR {
 				r.wrong(y.expr.at, fmt.Sprintf("unavailability %v", n.part.Q), fmt.Sprintf("identical components: the first has %v", first.Q))
 				return nil, false

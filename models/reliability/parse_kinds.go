@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-var kindNames = []string{"bridge", "common", "grid", "in", "kofn", "majority", "network", "not", "parallel", "separated", "series", "vote", "xor"}
+var kindNames = []string{"bridge", "common", "grid", "in", "kofn", "majority", "network", "not", "parallel", "separated", "series", "standby", "vote", "xor"}
 
 // reader reads the arguments of one kind of block, up to the closing parenthesis.
 type reader func(*parser, *expr) bool

@@ -17,6 +17,9 @@ type resolver struct {
 	path   []string         // the names being resolved, for cycle detection
 	steps  int
 	full   bool
+
+	units map[*node][]unit        // of each standby group
+	lives map[string]*standbyLife // of standby groups, by their parameters
 }
 
 // scope is a name scope: the whole text, or one copy of an item.
@@ -61,6 +64,8 @@ type group struct {
 
 func (p *parser) resolve(statements []*expr) (*Diagram, error) {
 	r := &resolver{parser: p, names: map[string]token{}, copies: map[string]int{}}
+	r.units = map[*node][]unit{}
+	r.lives = map[string]*standbyLife{}
 	for _, e := range statements {
 		r.nameAll(e)
 	}
@@ -85,6 +90,10 @@ func (p *parser) resolve(statements []*expr) (*Diagram, error) {
 	d := newDiagram(nodes[0])
 	if d.err != nil {
 		return nil, &ParseError{at.line, at.column, "a diagram that is too large", strings.TrimPrefix(d.err.Error(), "reliability: ")}
+	}
+	r.checkUnits(d)
+	if len(p.problems) > 0 {
+		return nil, p.joined()
 	}
 	d.unused = unused
 	return d, nil
@@ -253,6 +262,8 @@ func (r *resolver) evalRaw(s *scope, e *expr) []*node {
 		return r.copy(s, e)
 	case exprGroup:
 		return r.evalGroup(s, e)
+	case exprStandby:
+		return r.standby(s, e)
 	}
 	return r.block(s, e)
 }

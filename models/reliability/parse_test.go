@@ -150,9 +150,9 @@ func TestTextbookMistakes(t *testing.T) {
 		"x(lambda=1, mu=0)":                  "omit mu",
 		"weibull(shape=2, scale=9h)":         "in a scenario",
 		"x(mttf=weibull(2, 9h), mttr=1h)":    "in a scenario",
-		"series(0.9, standby(a=0.9, b=0.9))": "reliability.Standby",
-		"cold_standby(2 * x(mttf=9h))":       "reliability.Standby",
-		"x(mttf=9h, spares=1)":               "reliability.Standby",
+		"series(0.9, standby(a=0.9, b=0.9))": "standby(2 * unit(mttf=1000h))",
+		"cold_standby(2 * x(mttf=9h))":       "standby(2 * unit(mttf=1000h))",
+		"x(mttf=9h, spares=1)":               "standby(2 * unit(mttf=1000h))",
 		"standby(mttf=9h, mtr=1h)":           `got "mtr"`,
 	} {
 		_, err := reliability.Parse(text)

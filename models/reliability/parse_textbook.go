@@ -50,12 +50,12 @@ func meanTimeOfRate(rate string) (float64, bool) {
 	return mean, err == nil && isTime(mean)
 }
 
-// The want texts for models that a block diagram cannot express.
+// The want texts for models that a block diagram cannot express, or writes in another way.
 const (
 	wantConstantRate = `a constant rate, such as mttf=1000h; simulate other lifetimes in a scenario with availability.works and ` +
 		`the fault {kind: crash, up: "weibull(scale=1000h, shape=2)", down: 1h}`
-	wantIndependent = "independent components: parallel(...) is a hot standby; for a cold or warm one use " +
-		"reliability.Standby in Go, or simulate a takeover with protocol: primary-backup"
+	wantStandby = "standby(2 * unit(mttf=1000h)) for a cold standby, with dormant=0.1 for a warm one and switch=0.9 for " +
+		"an imperfect switch; parallel(...) is a hot standby"
 )
 
 // component reads a component. If the text is invalid and asks for a model that diagrams lack, one error that names
@@ -94,7 +94,7 @@ func alternativeTo(word string) string {
 	case "weibull", "lognormal", "shape", "scale", "eta":
 		return wantConstantRate
 	case "standby", "coldstandby", "warmstandby", "hotstandby", "cold", "warm", "spare", "spares", "dormant":
-		return wantIndependent
+		return wantStandby
 	}
 	return ""
 }

@@ -53,7 +53,7 @@ func (d *Diagram) pools() (list []pool) {
 
 // failsLike reports whether two components differ only in their names.
 func (p Part) failsLike(other Part) bool {
-	return p.Q == other.Q && p.MTTF == other.MTTF && p.MTTR == other.MTTR
+	return p.Q == other.Q && p.MTTF == other.MTTF && p.MTTR == other.MTTR && p.life() == other.life()
 }
 
 // nodes returns the size of the decision diagram that the pool would need.

@@ -14,7 +14,7 @@ import (
 //
 // A component that has only a probability of being down gets a mean repair time of one hour. That does not affect the
 // unavailability, but it does affect every other result. A component that is never repaired stays down for 1e99 hours,
-// which is longer than any of the [System.Lives].
+// which is longer than any of the [System.Lives]. So does a standby group, which [System.Forced] does not take.
 func Of(d *reliability.Diagram) (System, error) {
 	if err := d.Validate(); err != nil {
 		return System{}, err
@@ -40,7 +40,11 @@ const forEver = 1e99
 
 func partOf(p reliability.Part) (Part, error) {
 	part := Part{Name: p.Name, Down: dist.Exponential{Mean: 1}}
+	group, isStandby := p.Standby()
 	switch {
+	case isStandby:
+		part.standby = &group
+		part.Down = dist.Constant{Value: forEver}
 	case p.MTTF > 0 && p.Unrepaired():
 		part.Up, part.Down = dist.Exponential{Mean: p.MTTF}, dist.Constant{Value: forEver}
 	case p.MTTF > 0 && p.MTTR > 0:

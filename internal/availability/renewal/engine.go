@@ -58,6 +58,8 @@ func (e *engine) renew(i int) {
 	switch {
 	case i >= len(e.Parts):
 		e.set(i, e.now+e.Shocks[i-len(e.Parts)].Every.Sample(&e.failure[i]))
+	case e.Parts[i].standby != nil:
+		e.set(i, e.now+sampleStandby(e.Parts[i].standby, &e.failure[i]))
 	case e.Parts[i].Up == nil:
 		e.set(i, math.Inf(1))
 	default:

@@ -83,6 +83,11 @@ func (s System) Forced(f Forcing, seed uint64) (iter.Seq[Cycle], error) {
 	if err := errors.Join(s.Validate(), f.Validate()); err != nil {
 		return nil, err
 	}
+	for _, p := range s.Parts {
+		if p.standby != nil {
+			return nil, errors.New("renewal: Forced: " + p.Name + " is a standby group, want components that are repaired")
+		}
+	}
 	return func(yield func(Cycle) bool) {
 		plain := s.start(seed)
 		r := newForcedRun(s, f.withDefaults())

@@ -7,6 +7,7 @@ import (
 
 	"lightcone/internal/stats/fnv1a"
 	"lightcone/models/dist"
+	"lightcone/models/reliability"
 	"lightcone/sim"
 )
 
@@ -26,6 +27,8 @@ type Part struct {
 	Name string    // keys its random streams; must be unique; defaults to its index
 	Up   dist.Dist // time to failure when new; nil means that it fails only through shocks
 	Down dist.Dist // time to repair, once a crew starts
+
+	standby *reliability.StandbyGroup // replaces Up
 }
 
 // Shock is a recurring common cause that fails several components at once.
