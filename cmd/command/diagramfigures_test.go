@@ -46,8 +46,8 @@ func TestAvailabilityWithoutRepairIsTheMissionAverage(t *testing.T) {
 	require.NoError(t, err)
 	rows, err := csv.NewReader(strings.NewReader(string(table))).ReadAll()
 	require.NoError(t, err)
-	require.Equal(t, "point availability unavailability downtime_hours_per_year weakest mean_unavailability", strings.Join(rows[0], " "))
-	for column, want := range map[int]float64{2: atEnd, 5: mean} {
+	require.Equal(t, "point availability unavailability downtime_hours_per_year weakest mean_unavailability first_failure_hours reliability", strings.Join(rows[0], " "))
+	for column, want := range map[int]float64{2: atEnd, 5: mean, 6: 37500, 7: 1 - atEnd} {
 		got, err := strconv.ParseFloat(rows[2][column], 64)
 		require.NoError(t, err)
 		require.InEpsilon(t, want, got, 1e-9)

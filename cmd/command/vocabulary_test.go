@@ -40,7 +40,7 @@ func TestEveryNameHasOneMeaningInAllCommands(t *testing.T) {
 	lines := map[string]string{
 		metrics.InSweep:        "sweep" + store + " --duration 15m --seeds 20",
 		metrics.InStress:       "stress" + store + " --seeds 5",
-		metrics.InAvailability: "availability kofn(2,3*node(mttf=160s,mttr=5s))",
+		metrics.InAvailability: "availability kofn(2,3*node(mttf=160s,mttr=5s)) --mission 1min",
 	}
 	bounds := map[string]struct{ met, missed string }{
 		metrics.ByTimeID:         {">97%", ">99.9%"},
@@ -60,6 +60,7 @@ func TestEveryNameHasOneMeaningInAllCommands(t *testing.T) {
 		metrics.MeanUpTimeID:     {">1min", ">1h"},
 		metrics.MeanDownTimeID:   {"<3s", "<2s"},
 		metrics.FirstFailureID:   {">1min", ">1h"},
+		metrics.ReliabilityID:    {">90%", ">99%"},
 	}
 	for command, line := range lines {
 		t.Run(command, func(t *testing.T) {

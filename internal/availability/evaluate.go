@@ -13,10 +13,7 @@ import (
 func (q Query) Evaluate(name string, d *reliability.Diagram) (*Report, error) {
 	moment := d // the diagram at the time of interest
 	unrepaired := neverRepaired(d)
-	if len(unrepaired) > 0 {
-		if q.Mission == 0 {
-			return nil, fmt.Errorf("experiments: %s: a component with mttf= but no mttr= is never repaired; add mttr=, or add a mission time such as --mission 1y", shortList(unrepaired))
-		}
+	if len(unrepaired) > 0 && q.Mission > 0 {
 		moment = d.After(q.Mission)
 	}
 	if err := q.needMeanTimes(d); err != nil {
@@ -24,6 +21,9 @@ func (q Query) Evaluate(name string, d *reliability.Diagram) (*Report, error) {
 	}
 	solved, err := moment.Solve()
 	if errors.Is(err, reliability.ErrTooLarge) {
+		if len(unrepaired) > 0 && q.Mission == 0 {
+			return nil, fmt.Errorf("%w with --simulate and a mission time such as --mission 1y", err)
+		}
 		return q.estimate(name, d, moment, err)
 	}
 	if err != nil {
@@ -35,7 +35,7 @@ func (q Query) Evaluate(name string, d *reliability.Diagram) (*Report, error) {
 	importance := solved.Importance()
 	r.addParts(d, moment, importance)
 	r.addSets(moment, solved, q.Cuts)
-	if err := r.addFirstFailure(d, solved); err != nil {
+	if err := r.addFirstFailure(d, solved, q.Mission > 0); err != nil {
 		return nil, err
 	}
 	steady := exact // with the repair crews that the query allows

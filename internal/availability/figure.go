@@ -29,7 +29,11 @@ type plot = fallback.Picture[result.File]
 // comes last.
 func (r *Report) ResultFiles(source DiagramText) ([]result.File, error) {
 	files := []result.File{{Name: "diagram.rbd", Data: []byte(source.Text)}}
-	if !r.Estimated { // the tables and figures show exact results
+	switch {
+	case r.Estimated: // the tables and figures show exact results
+	case r.LacksMission(): // there is no time at which to rank the components
+		files = append(files, fallback.Or("simulated", r.againstFigure)...)
+	default:
 		files = append(files, result.File{Name: "parts.csv", Data: r.partsTable()}, result.File{Name: "cuts.csv", Data: r.cutsTable()})
 		files = append(files, fallback.All(
 			plot{Name: "nines", Draw: r.ladderFigure},

@@ -28,7 +28,7 @@ type Query struct {
 // Report is the result for a block diagram. It is a JSON document with stable keys, in which unknown and infinite
 // values are null. Times are in hours. Components are sorted by their Fussell-Vesely importance, highest first. If some
 // components are never repaired, all values are those at the end of the mission, and the downtimes are those of the
-// first year and month.
+// first year and month. Without a mission, see [Report.LacksMission].
 type Report struct {
 	Format         string                  `json:"format"`
 	Version        string                  `json:"version"`
@@ -69,8 +69,9 @@ type Report struct {
 	// repaired. Monotone is then set only if the diagram has no not and no xor.
 	Estimated bool `json:"estimated,omitempty"`
 
-	simulation *availabilitySimulation
-	neverFails bool
+	simulation  *availabilitySimulation
+	neverFails  bool
+	repairsSome bool
 }
 
 // report starts the report of a diagram with its main figures.
@@ -83,6 +84,7 @@ func (q Query) report(name string, d *reliability.Diagram, x reliability.Result)
 		Frequency:     result.Known(x.Frequency), FailuresYear: result.Known(x.Frequency * reliability.Year), MUT: result.Known(x.MUT), MDT: result.Known(x.MDT),
 		SinglePoints: []string{}, Verdicts: []result.SummaryVerdict{}, Measures: []result.SummaryMeasure{}, Files: []string{},
 	}
+	r.repairsSome = repairsSome(d)
 	r.Digest = scenario.Hex(fnv1a.Sum(r.Diagram))
 	return r
 }
@@ -153,14 +155,18 @@ func shortList(names []string) string {
 }
 
 // addFirstFailure adds the mean time to the first failure, if all relevant components have mean times.
-func (r *Report) addFirstFailure(d *reliability.Diagram, solved *reliability.Solution) error {
-	if r.Unrepaired { // solved is the diagram at the end of the mission
+func (r *Report) addFirstFailure(d *reliability.Diagram, solved *reliability.Solution, hasMission bool) error {
+	if r.Unrepaired && hasMission { // solved is the diagram at the end of the mission
 		var err error
 		if solved, err = d.Solve(); err != nil {
 			return err
 		}
 	}
-	if f, err := solved.FirstFailure(); err == nil {
+	f, err := solved.FirstFailure()
+	if err != nil && r.Unrepaired && !hasMission { // nothing else would answer
+		return fmt.Errorf("%w, for the mean life of a system that never repairs %s", err, shortList(neverRepaired(d)))
+	}
+	if err == nil {
 		r.FirstFailure, r.FirstExact = result.Known(f.Hours), f.Exact
 		r.neverFails = math.IsInf(f.Hours, 1)
 		if !f.Exact {

@@ -49,6 +49,7 @@ const (
 	MeanUpTimeID     = "mean_up_time"
 	MeanDownTimeID   = "mean_down_time"
 	FirstFailureID   = "first_failure"
+	ReliabilityID    = "reliability" // the probability of no failure during a mission
 )
 
 // ByOperations is how the line of a goal names the share of operations that succeeded.
@@ -89,6 +90,7 @@ var Vocabulary = []Quantity{
 	{ID: MeanUpTimeID, Unit: "h", commands: ofDiagrams},
 	{ID: MeanDownTimeID, Unit: "h", commands: ofDiagrams},
 	{ID: FirstFailureID, Unit: "h", commands: ofDiagrams},
+	{ID: ReliabilityID, Unit: "of missions", commands: ofDiagrams},
 }
 
 // ParseGoal reads a goal from a flag or a file. It does not look the name up, since a sweep takes any metric.
@@ -173,14 +175,14 @@ func (q Quantity) FollowsFromUnavailability() bool {
 }
 
 // Bound converts a goal to the unit of the quantity. If the quantity follows from the unavailability, the result bounds
-// that instead, since a number close to 1 has too few digits.
+// that instead, since a number close to 1 has too few digits. For the same reason, it bounds the complement of the reliability.
 func (q Quantity) Bound(g goal.Goal) (goal.Bound, error) {
 	b, err := g.In(q.Unit)
 	if err != nil {
 		return b, err
 	}
 	switch q.ID {
-	case ByTimeID:
+	case ByTimeID, ReliabilityID:
 		b = b.Complement()
 		if exact, err := reliability.ParseUnavailability(g.Value); err == nil { // it subtracts in decimal
 			b.Limit = exact

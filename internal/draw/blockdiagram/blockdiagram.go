@@ -25,7 +25,18 @@ type Diagram struct {
 	Blocks  []Block           // children before parents, so the last is the system
 	Shares  map[string]string // the availability of each component
 	Weakest string            // the component to highlight; may be empty
+
+	Standbys map[string]Standby // the components that are standby groups
 }
+
+// Standby is a component that consists of an active unit and spares.
+type Standby struct {
+	Rule  string // such as "cold standby"
+	Units []Unit
+}
+
+// Unit is a member of a standby group. Its name may be empty.
+type Unit struct{ Name, Role, Life string }
 
 // The sizes of the drawing, in pixels.
 const (
@@ -55,6 +66,7 @@ type shape struct {
 	class         svg.Markup // of a box
 	lines         []string   // the text of a box
 	title         string     // of a group's frame; empty for none
+	footer        string     // at the bottom of the frame; empty for none
 	kind          string     // of a group
 	children      []shape
 	width, height float64
@@ -62,11 +74,12 @@ type shape struct {
 
 // layout turns blocks into shapes.
 type layout struct {
-	blocks  []Block
-	shares  map[string]string // the availability of each component
-	weakest string
-	leadsTo []bool // by block: it contains the weakest component, and has not been drawn yet
-	shapes  int
+	blocks   []Block
+	shares   map[string]string // the availability of each component
+	standbys map[string]Standby
+	weakest  string
+	leadsTo  []bool // by block: it contains the weakest component, and has not been drawn yet
+	shapes   int
 }
 
 // SVG draws diagrams in rows. The description is for screen readers.
@@ -109,7 +122,7 @@ func (d Diagram) headingHeight() float64 { return gap * float64(len(d.Heading)) 
 
 // shape lays out the whole system.
 func (d Diagram) shape() shape {
-	l := layout{blocks: d.Blocks, shares: d.Shares, weakest: d.Weakest}
+	l := layout{blocks: d.Blocks, shares: d.Shares, standbys: d.Standbys, weakest: d.Weakest}
 	for _, b := range l.blocks {
 		below := slices.ContainsFunc(b.Children, func(child int) bool { return l.leadsTo[child] })
 		l.leadsTo = append(l.leadsTo, below || b.Kind == "part" && b.Name == l.weakest)
@@ -132,7 +145,10 @@ func (l *layout) shape(index int) shape {
 	name := spell.Line(b.Name, 24)
 	l.shapes++
 	defer func() { l.leadsTo[index] = false }() // or shared blocks could make the drawing grow exponentially
+	group, isStandby := l.standbys[b.Name]
 	switch {
+	case isStandby && (l.shapes <= maxShapes || l.leadsTo[index]):
+		return l.standby(b.Name, group)
 	case b.Kind == "part" && b.Name == l.weakest:
 		return box("weakest", name+" (weakest)", l.shares[b.Name])
 	case b.Kind == "part":
@@ -149,6 +165,35 @@ func (l *layout) shape(index int) shape {
 		}
 		s.children = append(s.children, l.shape(child))
 	}
+	return s.sized(hidden)
+}
+
+// standby lays out the units of a standby group, in a frame with the figure of the whole group.
+func (l *layout) standby(name string, group Standby) shape {
+	s := shape{kind: "standby", title: spell.Line(name, 24), footer: group.Rule}
+	if name == l.weakest {
+		s.title += " (weakest)"
+	}
+	if share := l.shares[name]; share != "" {
+		s.title += ": " + share
+	}
+	shown := group.Units
+	if len(shown) > maxChildren {
+		shown = shown[:maxChildren-2]
+	}
+	for _, unit := range shown {
+		label := unit.Role
+		if unit.Name != "" {
+			label = spell.Line(unit.Name, 24) + " (" + unit.Role + ")"
+		}
+		s.children = append(s.children, box("part", label, unit.Life))
+	}
+	l.shapes += len(shown)
+	return s.sized(len(group.Units) - len(shown))
+}
+
+// sized returns a group with its size, and with a box for the children that are hidden.
+func (s shape) sized(hidden int) shape {
 	if hidden > 0 {
 		s.children = append(s.children, box("frame", "...", fmt.Sprint(hidden, " more")))
 	}
@@ -165,7 +210,7 @@ func (l *layout) shape(index int) shape {
 		s.height -= gap
 	}
 	if s.title != "" {
-		s.width = max(s.width, textWidth(s.title))
+		s.width = max(s.width, textWidth(s.title), textWidth(s.footer))
 		s.height += 2 * titleHeight
 	}
 	return s
@@ -202,6 +247,9 @@ func (s shape) drawBetween(w *svg.Writer, left, right, y float64) {
 	if s.title != "" {
 		w.Put(`<rect class="frame" x="%v" y="%v" width="%v" height="%v" rx="6"/>`, x, top, s.width, s.height)
 		w.Text("title", x+gap/2, top+gap, s.title)
+		if s.footer != "" {
+			w.Text("title", x+gap/2, top+s.height-gap/2+1, s.footer)
+		}
 		top += titleHeight
 	}
 	if s.kind == "series" {
@@ -214,7 +262,7 @@ func (s shape) drawBetween(w *svg.Writer, left, right, y float64) {
 		return
 	}
 	// Parallel wires would misstate a network, a grid or a negation, so their frames only list the blocks.
-	isWired := slices.Contains([]string{"parallel", "kofn", "vote"}, s.kind)
+	isWired := slices.Contains([]string{"parallel", "kofn", "vote", "standby"}, s.kind)
 	for _, c := range s.children {
 		middle := top + c.height/2
 		if isWired {

@@ -40,13 +40,18 @@ the argument itself, as a file, or on standard input (-).
 
 Components: a number is a component's availability, such as 0.999 or 99.9%. A component may have a name, which refers to the same
 component wherever it is used, and attributes: db=0.999, db(u=1e-6), db(mttf=1000h, mttr=30min). Times are in ms, s, min, h, d or
-y (365 days). A component with only mttf= is never repaired, and --mission then says how long the system must last.
+y (365 days). A component with only mttf= is never repaired. The result is then the mean life, and with --mission also the
+reliability, which is the probability of no failure during the mission.
 
 mtbf= is the mean operating time between failures. It excludes the repair, and so equals mttf=. lambda= and mu= are the failure
 and repair rates, per hour unless they have a unit: db(lambda=2/y, mu=0.5).
 
 Blocks: series(...), parallel(...), kofn(k, ...), majority(...), vote(threshold, weight: x, ...), bridge(a, b, c, d, e),
 network(from, to, x-y: a, x->y: b, x: c), separated(...), grid(rows, columns, ...), not(x), xor(...); 3 * x makes independent copies.
+
+Standby: in standby(2 * unit(mttf=1000h), switch=0.9, dormant=0.1), one unit is active and the spares take over in turn, without
+repair. A switchover succeeds with the probability switch (default 1). A spare fails at the fraction dormant of its active rate
+(default 0, a cold standby).
 
 Groups: in(zone=0.999, a, b) puts components in a failure domain, and common(beta=0.1, a, b) adds common-cause failures.
 
@@ -57,8 +62,8 @@ is the gate that no other gate uses, or --top. --mission sets the system-mission
 alpha-factor, phi-factor) and XInclude of local files are supported.
 
 --vary takes count, or NAME.count if the diagram has several, or an attribute such as db.mttr. --goal takes availability,
-unavailability, nines, downtime_per_year, failures, mean_up_time, mean_down_time or first_failure. The exit code is then 0 if a
-setting meets the goals, 4 if one is undecided, and else 1.
+unavailability, nines, downtime_per_year, failures, mean_up_time, mean_down_time, first_failure or reliability. The exit code is
+then 0 if a setting meets the goals, 4 if one is undecided, and else 1.
 
 A system whose decision diagram needs more than a million nodes cannot be solved exactly; --simulate estimates it.`,
 		Example: `  lightcone availability "series(0.99, 0.99, 0.99, 0.99)"
@@ -66,6 +71,7 @@ A system whose decision diagram needs more than a million nodes cannot be solved
   lightcone availability "majority(5 * node(mttf=1000h, mttr=1h))" --mission 30d --target 99.99% --simulate
   lightcone availability "kofn(2, 3 * node(mttf=1000h, mttr=10h))" --crews 1
   lightcone availability "parallel(2 * drive(mttf=25000h))" --mission 1y
+  lightcone availability "standby(2 * unit(mttf=1000h), switch=0.9)" --mission 1000h --goal 'reliability>=65%'
   lightcone availability "majority(in(zone1=0.999, 2 * 0.99), in(zone2=0.999, 0.99))"
   lightcone availability "parallel(common(beta=0.1, 3 * 0.95))"
   lightcone availability "parallel(2 * 0.95)" --vary count=2,3,4 --goal 'availability_by_time>99.99%'
@@ -185,6 +191,11 @@ func (c *command) evaluate(source availability.DiagramText, f diagramFlags) erro
 		f.query.Target = math.NaN()
 		fmt.Fprintln(c.Err, c.Wrapped("note: --target is taken as --goal '"+g.String()+"'. The probability of meeting it in a month "+
 			"needs one diagram, with mttf= and mttr= for every component."))
+	}
+	if f.query.Mission == 0 {
+		if err := blocks.NeedMission(f.goals, d); err != nil {
+			return err
+		}
 	}
 	if len(f.vary) == 1 && len(f.goals) > 0 && !f.query.Simulate {
 		meets := func(factor string) (bool, error) {

@@ -24,6 +24,7 @@ func (c *command) reportBriefly(r *availability.Report, f diagramFlags) {
 	c.reportTarget(r)
 	hasOtherTable := r.Mission != nil || f.query.Simulate || f.wantsCuts
 	switch {
+	case r.LacksMission():
 	case r.Crews == nil && !hasOtherTable:
 		c.reportMainParts(r)
 	case r.Crews != nil && hasOtherTable:
@@ -31,7 +32,7 @@ func (c *command) reportBriefly(r *availability.Report, f diagramFlags) {
 	}
 	c.reportMission(r, blocks.Limits(f.goals))
 	if f.wantsCuts {
-		if r.Unrepaired {
+		if r.Unrepaired && !r.LacksMission() {
 			fmt.Fprintln(c.Out, "\nthe cut sets at the end of the mission")
 		}
 		c.reportCuts(r)
@@ -52,6 +53,8 @@ func conclusion(r *availability.Report, limits []float64) string {
 		return fmt.Sprintf("With %s, available %s.", several(float64(r.Crews.Crews), "repair crew"), steady(1-down, down))
 	case r.Tree != nil:
 		return fmt.Sprintf("The probability of %s is %s.", r.Tree.Top, blocks.Apart(r.Unavailability, 6, limits...))
+	case r.LacksMission():
+		return meanLife(r)
 	case r.Unrepaired: // the table of the mission is the answer
 		return ""
 	}
@@ -60,6 +63,17 @@ func conclusion(r *availability.Report, limits []float64) string {
 		text += fmt.Sprintf(", with an outage of %s every %s on average", lasting(orInf(r.MDT)), availability.Lasting(1 / *r.Frequency))
 	}
 	return text + "."
+}
+
+// meanLife returns the result for a system with components that are never repaired, if there is no mission.
+func meanLife(r *availability.Report) string {
+	switch {
+	case r.NeverFails():
+		return "The system never fails."
+	case r.RepairsSome():
+		return "Some components are never repaired. The mean time to the first failure is " + blocks.MeanLife(r) + "."
+	}
+	return "Without repair, the mean life is " + blocks.MeanLife(r) + "."
 }
 
 // reportMainParts prints the components with the greatest Fussell-Vesely importance.

@@ -27,6 +27,13 @@ func (c *command) reportAvailability(r *availability.Report, limits []float64) {
 		c.reportEstimate(r)
 		c.reportUnused(r)
 		return
+	case r.LacksMission():
+		fmt.Fprintf(c.Out, "%s\n%s\n", spell.Shorten(r.Diagram, 200, "..."), meanLife(r))
+		c.reportUnused(r)
+		c.reportTarget(r)
+		c.reportCuts(r)
+		c.reportSimulation(r)
+		return
 	case r.Tree != nil:
 		c.reportCrews(r, limits)
 		c.reportTree(r, limits)
@@ -261,13 +268,18 @@ func (c *command) reportCuts(r *availability.Report) {
 	fmt.Fprintf(c.Out, "\n%s (%s)\n", several(sets.Count, "minimal cut set"), byOrder(sets.ByOrder))
 	t := cli.Table{}
 	for _, s := range sets.Sets {
-		t.Row(scientific(s.Probability), spell.Shorten(strings.Join(s.Parts, " "), 100, "..."))
+		parts := spell.Shorten(strings.Join(s.Parts, " "), 100, "...")
+		if r.LacksMission() { // a probability needs a time
+			t.Row(parts)
+		} else {
+			t.Row(scientific(s.Probability), parts)
+		}
 	}
 	c.PrintTable(t)
 	if more := sets.Count - float64(len(sets.Sets)); more > 0 && len(sets.Sets) > 0 {
 		fmt.Fprintf(c.Out, "  and %s more\n", figure(more))
 	}
-	if r.MinCutBound != nil && sets.Count > 1 {
+	if r.MinCutBound != nil && sets.Count > 1 && !r.LacksMission() {
 		fmt.Fprintf(c.Out, "  upper bound on the unavailability, treating them as independent: %s\n", scientific(*r.MinCutBound))
 	}
 }

@@ -91,7 +91,7 @@ func withCrews(r *availability.Report) *availability.Report {
 func (p Point) timeDown() float64 {
 	r := withCrews(p.Report)
 	switch {
-	case p.TimedTree || r.Unrepaired && r.Estimated:
+	case p.TimedTree || r.Unrepaired && r.Mission == nil:
 		return math.NaN()
 	case r.Unrepaired:
 		return r.Mission.Downtime / r.Mission.Hours
@@ -104,6 +104,9 @@ func (g Goal) value(p Point) float64 {
 	r := withCrews(p.Report)
 	of := figures[g.quantity.ID]
 	switch {
+	case g.limitsReliability():
+		failed, _, _ := r.Unreliability()
+		return failed
 	case g.boundsTopEvent(p):
 		return r.Unavailability
 	case r.Unrepaired && g.quantity.ID == metrics.YearlyDowntimeID: // every year has more than the one before
@@ -138,6 +141,8 @@ func (g Goal) check(p Point) goal.Finding {
 	case len(r.Unused) > 0: // the user may mean another system
 		f.Judgment = goal.Undecided
 		f.Why = Unused(r)
+	case g.limitsReliability():
+		g.checkReliability(p, &f)
 	case r.Estimated && r.Unrepaired && r.Monotone && g.limitsUnavailability() && g.quantity.ID != metrics.YearlyDowntimeID:
 		// Only the end of the mission was simulated. A monotone system is never more likely to be down than then.
 		simulated, _ := r.Simulated()
@@ -169,6 +174,8 @@ func Unused(r *availability.Report) string {
 	return "defined and not used: " + spell.Shorten(strings.Join(r.Unused, ", "), 100, "...")
 }
 
+const notWithCrews = "it is not computed with --crews"
+
 // whyUnknown says why a point has no value for the goal.
 func (g Goal) whyUnknown(p Point) string {
 	switch {
@@ -177,7 +184,7 @@ func (g Goal) whyUnknown(p Point) string {
 	case p.Report.Unrepaired && g.quantity.ID == metrics.YearlyDowntimeID:
 		return "a system without repair has no yearly downtime; bound the availability over the mission instead"
 	case p.Report.Crews != nil && g.quantity.ID == metrics.FirstFailureID:
-		return "it is not computed with --crews"
+		return notWithCrews
 	}
 	return "it needs an exact solution, with mttf= and mttr= for every component"
 }
@@ -226,7 +233,7 @@ func (g Goal) format(value float64) string {
 	switch {
 	case math.IsNaN(value):
 		return "unknown"
-	case g.quantity.ID == metrics.ByTimeID:
+	case g.quantity.ID == metrics.ByTimeID || g.limitsReliability():
 		return PercentUp(value, limit)
 	case g.quantity.ID == metrics.UnavailabilityID:
 		return Apart(value, 6, limit)

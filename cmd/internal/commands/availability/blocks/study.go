@@ -42,6 +42,8 @@ type variant struct {
 	// MissionAverage is the share of the mission that the system is down. It is set only if some components are never
 	// repaired, since Availability and Unavailability are then those at the end of the mission.
 	MissionAverage *float64 `json:"mean_unavailability,omitempty"`
+	Reliability    *float64 `json:"reliability,omitempty"`         // the probability of no failure during the mission
+	FirstFailure   *float64 `json:"first_failure_hours,omitempty"` // set only if some components are never repaired
 }
 
 // Judge returns the study of some points, which must have their reports. There may be no goals.
@@ -55,9 +57,12 @@ func Judge(points []Point, goals []Goal) *Study {
 		}
 		judged = append(judged, point)
 		if r := withCrews(p.Report); p.Levels != nil {
-			v := variant{p.Label(), 1 - r.Unavailability, r.Unavailability, r.DowntimeYear, weakest(r), nil}
+			v := variant{Label: p.Label(), Availability: 1 - r.Unavailability, Unavailability: r.Unavailability, DowntimeYear: r.DowntimeYear, Weakest: weakest(r)}
+			failed, _, _ := r.Unreliability()
+			v.Reliability = result.Known(1 - failed)
 			if r.Unrepaired {
 				v.MissionAverage = result.Known(p.timeDown())
+				v.FirstFailure = r.FirstFailure
 			}
 			s.Varied = append(s.Varied, v)
 		}
@@ -77,7 +82,7 @@ func Judge(points []Point, goals []Goal) *Study {
 // weakest returns the component that contributes most to the unavailability, or "" if that is unknown or all
 // contribute the same.
 func weakest(r *availability.Report) string {
-	if len(r.Parts) == 0 || r.Unavailability == 0 || areAllAlike(r.Parts) {
+	if len(r.Parts) == 0 || r.Unavailability == 0 || r.LacksMission() || areAllAlike(r.Parts) {
 		return ""
 	}
 	return r.Parts[0].Name
@@ -116,7 +121,15 @@ func (s *Study) Table() [][]string {
 		shareHeading = "mission availability"
 	}
 	hours, inPeriod := s.period()
-	head = append(head, shareHeading, "downtime "+inPeriod, "weakest component")
+	showsReliability := s.Unrepaired && len(s.goals) == 0 // goals say which figures matter
+	switch {
+	case s.LacksMission():
+		head = append(head, "mean time to the first failure")
+	case showsReliability:
+		head = append(head, "reliability", shareHeading, "downtime "+inPeriod, "weakest component")
+	default:
+		head = append(head, shareHeading, "downtime "+inPeriod, "weakest component")
+	}
 	for _, g := range s.goals {
 		head = append(head, g.String())
 	}
@@ -155,7 +168,15 @@ func (s *Study) Table() [][]string {
 		if r.Estimated && !strings.HasSuffix(share, bySimulation) {
 			share += bySimulation
 		}
-		rows = append(rows, slices.Concat(row, []string{share, downtime, weakest(r)}, judgments))
+		switch {
+		case s.LacksMission():
+			row = append(row, MeanLife(r))
+		case showsReliability:
+			row = append(row, reliabilityOf(r), share, downtime, weakest(r))
+		default:
+			row = append(row, share, downtime, weakest(r))
+		}
+		rows = append(rows, append(row, judgments...))
 	}
 	return rows
 }
@@ -176,6 +197,7 @@ func (s *Study) ResultFiles() ([]result.File, error) {
 	}
 	files = slices.DeleteFunc(files, func(f result.File) bool { return f.Name == "summary.json" || f.Name == result.ManifestName })
 	files = append(files, fallback.Or("diagram", s.drawing)...)
+	files = append(files, fallback.Or("survival", s.survivalPlot)...)
 	if s.Varied != nil {
 		files = append(files, result.File{Name: "points.csv", Data: s.pointsTable()})
 		files = append(files, fallback.Or("points", s.plot)...)
@@ -193,26 +215,42 @@ func (s *Study) pointsTable() []byte {
 	exact := func(x float64) string { return strconv.FormatFloat(x, 'g', -1, 64) }
 	head := []string{"point", "availability", "unavailability", "downtime_hours_per_year", "weakest"}
 	if s.Unrepaired {
-		head = append(head, "mean_unavailability")
+		head = append(head, "mean_unavailability", "first_failure_hours")
+	}
+	hasReliability := slices.ContainsFunc(s.Varied, func(v variant) bool { return v.Reliability != nil })
+	if hasReliability {
+		head = append(head, "reliability")
+	}
+	ifKnown := func(x *float64) string {
+		if x == nil {
+			return ""
+		}
+		return exact(*x)
 	}
 	rows := [][]string{head}
 	for _, v := range s.Varied {
-		row := make([]string, len(head))
-		copy(row, []string{v.Label, exact(v.Availability), exact(v.Unavailability), exact(v.DowntimeYear), v.Weakest})
-		if s.Unrepaired && v.MissionAverage != nil {
-			row[len(row)-1] = exact(*v.MissionAverage)
+		row := []string{v.Label, exact(v.Availability), exact(v.Unavailability), exact(v.DowntimeYear), v.Weakest}
+		if s.Unrepaired {
+			row = append(row, ifKnown(v.MissionAverage), ifKnown(v.FirstFailure))
+		}
+		if hasReliability {
+			row = append(row, ifKnown(v.Reliability))
 		}
 		rows = append(rows, row)
 	}
 	return result.CSV(rows...)
 }
 
-// plot draws the metric of the first goal, or else the downtime, against the first factor. Each combination of the
-// other factors is a series.
+// plot draws the metric of the first goal, or else the downtime or the mean life, against the first factor. Each combination
+// of the other factors is a series.
 func (s *Study) plot() ([]result.File, error) {
 	shown := Goal{quantity: metrics.Quantity{ID: metrics.UnavailabilityID}}
-	if len(s.goals) > 0 {
+	switch {
+	case len(s.goals) > 0:
 		shown = s.goals[0]
+	case s.LacksMission():
+		shown.Metric = metrics.FirstFailureID
+		shown.quantity, _, _ = metrics.Resolve(shown.Metric)
 	}
 	key, _, _ := strings.Cut(s.Chosen.Levels[0], "=")
 	f := &chart.Figure{X: chart.Axis{Label: key}}
@@ -231,6 +269,10 @@ func (s *Study) plot() ([]result.File, error) {
 		f.Title = strings.ReplaceAll(shown.Metric, "_", " ") + " by " + key
 		f.Y.Label = fmt.Sprintf("%s (%s)", strings.ReplaceAll(shown.Metric, "_", " "), shown.quantity.Unit)
 		scale = 1
+	}
+	if shown.limitsReliability() { // its complement shows the nines
+		f.Title = "Probability of a failure during the mission by " + key
+		f.Y.Label = "1 - reliability"
 	}
 	var series []chart.Points
 	lowest, highest := math.Inf(1), 0.0
@@ -255,6 +297,11 @@ func (s *Study) plot() ([]result.File, error) {
 		estimate := chart.Estimate{X: x, Y: y, Low: y, High: y}
 		if shown.quantity.ID == metrics.FirstFailureID && p.Report.FirstHigh != nil {
 			estimate.Low, estimate.High = firstFailureBounds(p.Report)
+		}
+		if shown.limitsReliability() {
+			_, low, high := p.Report.Unreliability()
+			estimate.Low = min(low, y)
+			estimate.High = max(high, y)
 		}
 		series[i].Data = append(series[i].Data, estimate)
 	}
@@ -281,7 +328,7 @@ func (s *Study) document(files []result.File) *report.Document {
 		}
 		return figures
 	}
-	answer := report.Section{Heading: "Result", Table: &report.Grid{}, Figures: plots("points")}
+	answer := report.Section{Heading: "Result", Table: &report.Grid{}, Figures: plots("survival", "points")}
 	if s.Goal != nil {
 		answer.Text = []string{s.Goal.Line}
 	}
@@ -303,7 +350,7 @@ func (s *Study) document(files []result.File) *report.Document {
 	if s.Varied != nil {
 		diagram.Heading += " at " + s.Chosen.Label()
 	}
-	if s.Unrepaired {
+	if s.Unrepaired && !s.LacksMission() {
 		diagram.Text = append(diagram.Text, "The percentages are the probabilities of being up at the end of the mission.")
 	}
 	d := &report.Document{Title: s.Name, Sections: []report.Section{answer, diagram, {Heading: "All results", Code: s.Details}}}
