@@ -16,7 +16,7 @@ func (d *Diagram) SurvivalCurve(hours float64) (curve []SurvivalPoint, exact boo
 	}
 	if !c.repairs() {
 		for i := range steps + 1 {
-			t := hours / steps * float64(i)
+			t := float64(hours / steps * float64(i))
 			c.p, c.q = c.survival(t)
 			down, _ := c.probabilities()
 			curve = append(curve, SurvivalPoint{t, down[c.root]})
@@ -38,7 +38,7 @@ func (d *Diagram) chainCurve(hours float64, steps int) (curve []SurvivalPoint, o
 	step := hours / float64(steps)
 	states := chain.At(0)
 	for i := range steps + 1 {
-		point := SurvivalPoint{Hours: step * float64(i)}
+		point := SurvivalPoint{Hours: float64(step * float64(i))}
 		for s, p := range states {
 			states[s] = min(p, 1) // Transient refuses a rounding error above 1
 			if failed(s) {        // the chain never leaves such a state
