@@ -178,10 +178,20 @@ func (r *plotting) runs() string {
 		return "1 run" + each
 	}
 	text := n + " runs" + each
-	if len(r.t.Points) > 1 {
+	if len(r.t.Points) > 1 && beginWithOneSeed(r.t) {
 		text += ", on the same seeds"
 	}
 	return text
+}
+
+// beginWithOneSeed reports whether all points have the same first seed. Those of a search do not.
+func beginWithOneSeed(t *runs.Table) bool {
+	for point := range t.Points {
+		if rows := t.At(point); len(rows) > 0 && rows[0].Seed != t.Rows[0].Seed {
+			return false
+		}
+	}
+	return true
 }
 
 // intervals explains the marks that are drawn around the statistic.

@@ -128,6 +128,7 @@ var (
 	withAttributes = regexp.MustCompile(name + `\s*(?:=\s*part\s*)?\(([^()]*)\)`)
 	attribute      = regexp.MustCompile(`(\w+)\s*=[^,]*`)
 	withNumber     = regexp.MustCompile(name + `\s*=\s*(` + digit + `(?:[ \t]*%)?)[ \t\r]*(?:[,;)\n]|$)`)
+	standbyOption  = regexp.MustCompile(`\b(switch|dormant)\s*=`)
 	kinds          = strings.Fields("part series parallel kofn majority vote bridge network separated grid not xor common in")
 )
 
@@ -161,7 +162,8 @@ func slots(text string) (list []slot) {
 	isAttribute := map[int]bool{} // by position, since a=0.9 can also define a component named a
 	for _, m := range withAttributes.FindAllStringSubmatchIndex(text, -1) {
 		owner := group(m, 1)
-		if owner != "part" && slices.Contains(kinds, owner) {
+		isStandbyGroup := owner == "standby" && standbyOption.MatchString(text[m[4]:m[5]])
+		if owner != "part" && slices.Contains(kinds, owner) || isStandbyGroup {
 			continue
 		}
 		for _, a := range attribute.FindAllStringSubmatchIndex(text[m[4]:m[5]], -1) {
@@ -180,12 +182,32 @@ func slots(text string) (list []slot) {
 		case isAttribute[m[2]]:
 		case slices.Contains([]string{"beta", "gamma", "delta"}, owner): // of common, which takes only a number
 			list = append(list, slot{[]string{owner}, m[4], m[5], "%s"})
+		case (owner == "switch" || owner == "dormant") && enclosingBlock(text[:m[2]]) == "standby":
+			list = append(list, slot{[]string{owner}, m[4], m[5], "%s"})
 		default:
 			list = append(list, attributeSlots(owner, interchangeable[0], m[4], m[5], "part(%s)")...)
 		}
 	}
 	return list
 }
+
+// enclosingBlock returns the word before the innermost parenthesis that is open at the end of a text, or "".
+func enclosingBlock(text string) string {
+	depth := 0
+	for i := len(text) - 1; i >= 0; i-- {
+		switch {
+		case text[i] == ')':
+			depth++
+		case text[i] == '(' && depth > 0:
+			depth--
+		case text[i] == '(':
+			return strings.TrimSpace(lastWord.FindString(text[:i]))
+		}
+	}
+	return ""
+}
+
+var lastWord = regexp.MustCompile(`\w+\s*$`)
 
 // attributeSlots returns a slot for each attribute that can stand at one place, within the given format.
 func attributeSlots(owner string, attributes []string, from, to int, format string) (list []slot) {
