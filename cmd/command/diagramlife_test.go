@@ -97,3 +97,10 @@ func TestSystemWithoutRepairHasASurvivalCurve(t *testing.T) {
 	}
 	require.NoFileExists(t, "res/nines.svg", "the nines need a mission")
 }
+
+func TestStandbyOptionsCanBeVaried(t *testing.T) {
+	_, out := runDiagram(t, "a(mttf=1000h); b(mttf=1000h); standby(a, b, switch=0.9)", "--vary", "switch=0.5")
+	out.has(` 0\.5 # `, 1500)
+	_, out = runDiagram(t, "series(switch=1, standby(2 * u(mttf=1000h), dormant=0.1))", "--vary", "dormant=0.25", "--vary", "switch.u=0")
+	out.has(` 0\.25 0 # `, 1000+1000/1.25)
+}
