@@ -95,6 +95,8 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		ServesAt:    c.ServesAt,
 		Covers:      c.Covers,
 		Quorum:      p.quorum(nodes),
+
+		QuorumSystem: c.QuorumSystem(),
 	}), nil
 }
 
