@@ -329,6 +329,14 @@ checks:
     level: soak
     minutes: 10
     steps: [{test: ./experiments/tests, tier: full, run: PassADefaultHunt}]
+  - name: flexible-quorums
+    about: Raft passes the whole budget of simtest.Hunt, and a swarm, with each legal pair of quorum sizes on four and five servers
+    protects: code
+    changes:
+      - Raft's elections, commits or reads
+    level: soak
+    minutes: 20
+    steps: [{test: ./experiments/tests, tier: full, run: FlexibleRaft}]
   - name: role-alarms
     about: 2,000 hunted runs of each Raft with learners, a witness and a placed leader raise no false alarm
     protects: code

@@ -132,6 +132,7 @@ func (c *checker) selection() {
 	}
 	c.maxNodes(entry)
 	c.roles(entry, instance)
+	c.refusedOperations(entry, instance)
 	names := []string{CheckTiming, CheckRecord, CheckProgress}
 	for _, p := range slices.Concat(instance.Properties, instance.Moments) {
 		names = append(names, p.Name)

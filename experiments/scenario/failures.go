@@ -90,21 +90,22 @@ func component(level, name string, servers []int, up, down *document.Law) failur
 // FailureDiagram returns the block diagram of [Scenario.Failures] in which the service needs a quorum of its servers. It
 // returns "" if the protocol has no quorum that a count of servers describes.
 func (s *Scenario) FailureDiagram() string {
-	q := s.quorum()
-	if q.Needed == 0 {
+	q, isNecessary := s.quorum()
+	if !isNecessary {
 		return ""
 	}
 	return s.Failures().Diagram(q.Voters, q.Needed)
 }
 
-// quorum returns the zero value if the protocol has no quorum that a count of servers describes.
-func (s *Scenario) quorum() (q quorumloss.Quorum) {
+// quorum returns the servers that suffice for the service, or the zero value if no count describes them. isNecessary says that
+// the service is also down with fewer.
+func (s *Scenario) quorum() (q quorumloss.Quorum, isNecessary bool) {
 	if s.system != nil {
-		return q
+		return q, false
 	}
 	in, err := s.Declaration().Build(s.Params, s.NodeCount())
 	if err != nil {
-		return q
+		return q, false
 	}
 	q.Needed = s.quorumSize(in)
 	for node := range s.NodeCount() {
@@ -112,12 +113,13 @@ func (s *Scenario) quorum() (q quorumloss.Quorum) {
 			q.Voters = append(q.Voters, node)
 		}
 	}
-	return q
+	dependsOnLeader := in.Majority > 0 && !in.CountsVoters(s.NodeCount())
+	return q, q.Needed > 0 && !dependsOnLeader
 }
 
 // quorumSize returns how many voters the service needs for both reads and writes, or 0 if it takes more than a number.
 func (s *Scenario) quorumSize(in declare.Instance) int {
-	if declared := cmp.Or(in.Quorum, in.Majority); declared > 0 {
+	if declared := cmp.Or(in.Quorum, in.FixedQuorum(s.NodeCount()), in.Majority); declared > 0 {
 		return declared
 	}
 	// A store that was written before Instance.Quorum has its formula from the names of its parameters.

@@ -35,9 +35,12 @@ func (s *Scenario) QuorumRisk(study Study) quorumloss.Risk {
 	if len(model.Components) == 0 || err != nil {
 		return quorumloss.Risk{}
 	}
-	text := s.FailureDiagram()
-	hasQuorum := text != ""
-	if !hasQuorum {
+	// A quorum that suffices, but that a surviving leader can do without, gives an upper bound.
+	quorum, hasQuorum := s.quorum()
+	var text string
+	if quorum.Needed > 0 {
+		text = model.Diagram(quorum.Voters, quorum.Needed)
+	} else {
 		text = pessimisticDiagram(model, s.NodeCount())
 	}
 	diagram, err := reliability.Parse(text)
@@ -154,7 +157,8 @@ func pessimisticDiagram(model failures.Model, nodes int) string {
 
 // OutagesSeen returns what a run with a report of its availability saw of the loss of a quorum, for lightcone's own packages.
 func (o *Outcome) OutagesSeen() quorumloss.Sample {
-	return quorumloss.SampleOf(o.Served, o.Plan.Scenario.quorum())
+	quorum, _ := o.Plan.Scenario.quorum()
+	return quorumloss.SampleOf(o.Served, quorum)
 }
 
 // reported returns the metrics as reports show them. Under random crashes, the availability is that of the long run.

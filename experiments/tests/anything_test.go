@@ -93,6 +93,7 @@ func (d draws) accepted(e declare.Protocol) (nodes int, params section) {
 	for range 100 {
 		if nodes, params = d.from(1, 7), (section{}); !plain {
 			params = d.params(e.Params())
+			d.fitQuorums(&params, nodes)
 		}
 		s := &draft{protocol: e.Name, nodes: nodes, duration: time.Second, params: params}
 		if _, err := experiments.Catalog().Read("params.yaml", []byte(s.String())); err == nil {
@@ -100,6 +101,20 @@ func (d draws) accepted(e declare.Protocol) (nodes int, params section) {
 		}
 	}
 	return nodes, params
+}
+
+// fitQuorums replaces the sizes of Raft's quorums, if either is set, with a legal pair. Independent sizes would seldom be legal.
+func (d draws) fitQuorums(params *section, nodes int) {
+	if params.get("election-quorum") == "" && params.get("commit-quorum") == "" {
+		return
+	}
+	params.drop("election-quorum", "commit-quorum")
+	if d.chance(0.4) { // so that the other parameters still meet majorities
+		return
+	}
+	election := d.from(nodes/2+1, nodes)
+	params.set("election-quorum", election)
+	params.set("commit-quorum", d.from(nodes-election+1, nodes))
 }
 
 // params varies some parameters around their defaults. It does not depend on their names, so a new protocol needs no

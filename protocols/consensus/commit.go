@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"lightcone/protocols/declare"
 	"lightcone/sim"
 )
 
@@ -11,7 +12,7 @@ import (
 // logs of the leaders for all higher-numbered terms (Raft, figure 3).
 //
 // An entry counts as committed when a server says so, and also as soon as it is decided, before any server can know
-// that. An entry is decided when a majority of the leader's configuration is in the leader's term and durably holds
+// that. An entry is decided when a commit quorum of the leader's configuration is in the leader's term and durably holds
 // that entry, which must be from the same term. All earlier entries are decided with it. These are the immediately
 // committed entries of the proof (Ongaro, appendix B.2).
 type leaderCompleteness struct {
@@ -82,28 +83,28 @@ func (j *completeness) count(id sim.NodeID) {
 			continue
 		}
 		conf := l.conf
-		upto := j.majority(conf.Voters, a.term)
+		upto := j.heldByQuorum(l, conf.Voters)
 		if len(conf.Outgoing) > 0 {
-			upto = min(upto, j.majority(conf.Outgoing, a.term))
+			upto = min(upto, j.heldByQuorum(l, conf.Outgoing))
 		}
 		j.decided.extend(l, upto, a.term)
 	}
 }
 
-// majority returns the index up to which a majority of the voters have acknowledged the entries of term t, or 0 if that
-// is no further than the decided log.
-func (j *completeness) majority(voters []sim.NodeID, t Term) Index {
+// heldByQuorum returns the index up to which a commit quorum of the voters has acknowledged the entries of a leader's term,
+// or 0 if that is no further than the decided log.
+func (j *completeness) heldByQuorum(leader *server, voters []sim.NodeID) Index {
 	j.counts = j.counts[:0]
 	for _, v := range voters {
-		if int(v) < len(j.acked) && j.acked[v].term == t && j.acked[v].upto > j.decided.last() {
+		if int(v) < len(j.acked) && j.acked[v].term == leader.term && j.acked[v].upto > j.decided.last() {
 			j.counts = append(j.counts, j.acked[v].upto)
 		}
 	}
-	spare := len(j.counts) - (len(voters)/2 + 1)
+	spare := len(j.counts) - leader.sizes.Of(len(voters)).Commit
 	if spare < 0 {
 		return 0
 	}
-	if spare == 0 { // nearly always: this acknowledgment completed the majority
+	if spare == 0 { // nearly always: this acknowledgment completed the quorum
 		return slices.Min(j.counts)
 	}
 	slices.Sort(j.counts)
@@ -158,7 +159,7 @@ func (h *stateMachineSafety) checker(servers int) func(*change) error {
 	}
 }
 
-// quorumsHold checks that every quorum holds the committed prefix; otherwise a leader could be elected without it.
+// quorumsHold checks that every election quorum holds the committed prefix; otherwise a leader could be elected without it.
 // Quorums are taken from the configuration of the leader with the highest term. A server that is down is assumed to
 // hold the prefix until it is up again.
 type quorumsHold struct {
@@ -196,14 +197,15 @@ func (j *prefix) see(c *change) error {
 	if !news || j.term == 0 {
 		return nil
 	}
-	if j.lacking(j.conf.Voters) && (len(j.conf.Outgoing) == 0 || j.lacking(j.conf.Outgoing)) {
+	sizes := c.node.sizes // the same on all servers
+	if j.lacking(j.conf.Voters, sizes) && (len(j.conf.Outgoing) == 0 || j.lacking(j.conf.Outgoing, sizes)) {
 		return fmt.Errorf("the log is committed up to index %d, but a quorum does not hold that prefix: %s", j.decided.last(), j.holdings(c.node.group))
 	}
 	return nil
 }
 
-// lacking reports whether a majority of the voters definitely lack some committed entry.
-func (j *prefix) lacking(voters []sim.NodeID) bool {
+// lacking reports whether an election quorum of the voters definitely lacks some committed entry.
+func (j *prefix) lacking(voters []sim.NodeID, sizes declare.QuorumSizes) bool {
 	lack := 0
 	for _, v := range voters {
 		if int(v) < len(j.nodes) && j.nodes[v] != nil {
@@ -216,7 +218,7 @@ func (j *prefix) lacking(voters []sim.NodeID) bool {
 			}
 		}
 	}
-	return lack > len(voters)/2
+	return lack >= sizes.Of(len(voters)).Election
 }
 
 func (j *prefix) holdings(g *group) string {

@@ -7,9 +7,9 @@ import (
 )
 
 // Enough reports whether a leader can be elected and commit entries, given which servers have been working and
-// connected for long enough. Some server that may campaign must be connected to a majority of its configuration,
-// counting itself if it is a voter. No log in that majority may be ahead of its own, because a server with a more
-// up-to-date log would not vote for it (Ongaro and Ousterhout, section 5.4.1). A joint configuration needs a majority of
+// connected for long enough. Some server that may campaign must be connected to both an election quorum and a commit
+// quorum, counting itself if it is a voter. No log in the election quorum may be ahead of its own, because a server with a
+// more up-to-date log would not vote for it (Ongaro and Ousterhout, section 5.4.1). A joint configuration needs quorums of
 // both halves. With several groups, each needs such a server.
 func Enough(v sim.View, servers int, steady func(a, b sim.NodeID) bool) bool {
 	return inEveryGroup(v, servers, func(id sim.NodeID, n Node) bool {
@@ -31,18 +31,25 @@ func mayCampaign(id sim.NodeID, n Node) bool {
 	return slices.Contains(c.Voters, id) || slices.Contains(c.Outgoing, id)
 }
 
-// backed reports whether a majority of the voters are steadily connected to a server and have no entries that it lacks.
+// backed reports whether enough voters for progress are steadily connected to a server, and enough of them would elect it.
 func backed(v sim.View, id sim.NodeID, n Node, voters []sim.NodeID, steady func(a, b sim.NodeID) bool) bool {
-	count := 0
+	connected := 0
+	votes := 0
 	for _, other := range voters {
 		if int(other) < 0 || !steady(id, other) {
 			continue
 		}
-		if p, ok := nodeAt(v, other); ok && !ahead(p, n) {
-			count++
+		p, ok := nodeAt(v, other)
+		if !ok {
+			continue
+		}
+		connected++
+		if !ahead(p, n) {
+			votes++
 		}
 	}
-	return 2*count > len(voters)
+	sizes := sizesOf(n).Of(len(voters))
+	return connected >= sizes.ForProgress(len(voters)) && votes >= sizes.Election
 }
 
 // ahead reports whether a's log is more up to date than b's: its last entry has a later term, or the terms are equal

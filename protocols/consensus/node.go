@@ -26,7 +26,7 @@ type Configuration struct {
 // A Node may also have the method CompactedTerm() Term, which returns the term of the entry before First. Log matching
 // is then checked across the end of a snapshot too. With the method HandsOver() bool, a leadership transfer counts as an outage.
 // With the method MayCampaign() bool, the node tells [Enough] whether it may start an election. By default, the voters of
-// its current configuration may.
+// its current configuration may. With the method QuorumSizes() declare.QuorumSizes, its quorums need not be majorities.
 type Node interface {
 	// Version changes whenever another method's result may have changed. Checkers skip a node whose Version is
 	// unchanged.

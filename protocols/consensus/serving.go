@@ -3,21 +3,21 @@ package consensus
 import "lightcone/sim"
 
 // Serving reports whether a command sent to the right server now would be committed if nothing changed. That requires a
-// leader that is not paused and is connected in both directions to a majority of its configuration, none of which has
-// seen a later term or has a full disk. A joint configuration needs a majority of both halves.
+// leader that is not paused and is connected in both directions to a commit quorum of its configuration, none of which has
+// seen a later term or has a full disk. A joint configuration needs a quorum of both halves.
 //
 // The leader's log does not matter: a newly elected leader can serve, since its first command commits together with all
 // earlier entries. A leader that is transferring leadership is treated like any other. With several groups, each needs such
 // a leader.
 func Serving(v sim.View, servers int) bool {
-	return inEveryGroup(v, servers, func(id sim.NodeID, n Node) bool { return leadsMajority(v, id, n) })
+	return inEveryGroup(v, servers, func(id sim.NodeID, n Node) bool { return leadsQuorum(v, id, n) })
 }
 
 // ServesAt is like [Serving], for a command that is sent to the given server. It is false during a leadership transfer,
 // in which the leader refuses commands.
 func ServesAt(v sim.View, id sim.NodeID) bool {
 	n, ok := nodeAt(v, id)
-	return ok && leadsMajority(v, id, n) && !handsOver(n)
+	return ok && leadsQuorum(v, id, n) && !handsOver(n)
 }
 
 // handsOver reports whether a process is a leader that is transferring its leadership.
@@ -26,16 +26,21 @@ func handsOver(process any) bool {
 	return ok && p.HandsOver()
 }
 
-func leadsMajority(v sim.View, id sim.NodeID, n Node) bool {
+func leadsQuorum(v sim.View, id sim.NodeID, n Node) bool {
 	if !n.Leader() || !v.Works(id) {
 		return false
 	}
 	c := n.Configuration()
-	return followed(v, id, n.Term(), c.Voters) && (len(c.Outgoing) == 0 || followed(v, id, n.Term(), c.Outgoing))
+	return canCommit(v, id, n, c.Voters) && (len(c.Outgoing) == 0 || canCommit(v, id, n, c.Outgoing))
+}
+
+// canCommit reports whether a commit quorum of the voters would accept entries from the leader n.
+func canCommit(v sim.View, id sim.NodeID, n Node, voters []sim.NodeID) bool {
+	return followers(v, id, n.Term(), voters) >= sizesOf(n).Of(len(voters)).Commit
 }
 
 // Leadership returns the term of the latest leader that is up, or 0. heard reports whether the leader works and its
-// heartbeats reach a majority of its voters, which therefore start no election. A leader that hands over has asked for one.
+// heartbeats reach a quorum of its voters, without which no election can be won. A leader that hands over has asked for one.
 func Leadership(v sim.View, servers int) (term uint64, heard bool) {
 	var leader Node
 	var leaderID sim.NodeID
@@ -56,11 +61,13 @@ func Leadership(v sim.View, servers int) (term uint64, heard bool) {
 			hearing++
 		}
 	}
-	return uint64(leader.Term()), v.Works(leaderID) && 2*hearing > len(voters) && !handsOver(leader)
+	sizes := sizesOf(leader).Of(len(voters))
+	isHeard := hearing >= min(sizes.Election, sizes.Commit) // a quorum of either kind intersects every election quorum
+	return uint64(leader.Term()), v.Works(leaderID) && isHeard && !handsOver(leader)
 }
 
-// followed reports whether a majority of the voters would accept entries from the leader of a term.
-func followed(v sim.View, leader sim.NodeID, term Term, voters []sim.NodeID) bool {
+// followers counts the voters that would accept entries from the leader of a term, including that leader.
+func followers(v sim.View, leader sim.NodeID, term Term, voters []sim.NodeID) int {
 	n := 0
 	for _, id := range voters {
 		if v.DiskFull(id) { // even a leader can commit without its own disk (Ongaro 2014, section 10.2.1)
@@ -74,5 +81,5 @@ func followed(v sim.View, leader sim.NodeID, term Term, voters []sim.NodeID) boo
 			n++
 		}
 	}
-	return 2*n > len(voters)
+	return n
 }

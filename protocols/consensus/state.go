@@ -45,7 +45,8 @@ func State(v sim.View, servers int) uint64 {
 	}
 	if leader != nil {
 		c, open := leader.Configuration(), max(leader.Committed()+1, leader.First())
-		state |= abstract.Bits(followed(v, where, term, c.Voters), v.Reached(where, servers) == servers/2+1,
+		isMinimal := v.Reached(where, servers) == sizesOf(leader).Of(servers).Commit
+		state |= abstract.Bits(canCommit(v, where, leader, c.Voters), isMinimal,
 			open <= leader.Last() && leader.Entry(open).Term < term, len(c.Outgoing) > 0) << 8
 	}
 	return state

@@ -6,7 +6,7 @@ import (
 	"lightcone/sim"
 )
 
-// Voters returns the sets of voters of which a decision needs a majority each. They are those of the most up-to-date log
+// Voters returns the sets of voters of which a decision needs a quorum each. They are those of the most up-to-date log
 // among the servers that are up. The result is nil if no server is up.
 func Voters(v sim.View, servers int) [][]sim.NodeID {
 	var latest Node
@@ -29,7 +29,7 @@ type replicator interface {
 }
 
 // Successor implements declare.Instance.Successor for a Node with the method FollowerIndexes, as both Rafts have. The server
-// must be a voter that reaches a majority, because its candidacy deposes the leader even if it cannot win.
+// must be a voter that reaches enough voters for progress, because its candidacy deposes the leader even if it cannot win.
 func Successor(v sim.View, leader, server sim.NodeID) (held, last uint64, ok bool) {
 	node, _ := nodeAt(v, leader)
 	n, ok := node.(replicator)
@@ -41,7 +41,7 @@ func Successor(v sim.View, leader, server sim.NodeID) (held, last uint64, ok boo
 		return 0, 0, false
 	}
 	for _, voters := range c.majorities() {
-		if !followed(v, server, n.Term(), voters) {
+		if followers(v, server, n.Term(), voters) < sizesOf(n).ForProgress(len(voters)) {
 			return 0, 0, false
 		}
 	}

@@ -24,6 +24,9 @@ const (
 	// QuorumOffByOne accepts one server fewer than a majority as a quorum. Caught by leader completeness or election
 	// safety.
 	QuorumOffByOne Bug = "quorum-off-by-one"
+	// DisjointQuorums accepts an election quorum and a commit quorum that need not intersect. Unless Config.CommitQuorum
+	// is set, it commits with the largest such quorum. Caught by leader completeness.
+	DisjointQuorums Bug = "disjoint-quorums"
 	// AppendWithoutCheck accepts AppendEntries without the consistency check of §3.5. Caught by state machine safety
 	// or log matching.
 	AppendWithoutCheck Bug = "append-without-check"
@@ -132,7 +135,7 @@ const (
 
 // Bugs returns all bugs.
 func Bugs() []Bug {
-	return []Bug{VoteWithoutLogCheck, VoteNotPersisted, TermNotPersisted, StaleVotesCounted, QuorumOffByOne,
+	return []Bug{VoteWithoutLogCheck, VoteNotPersisted, TermNotPersisted, StaleVotesCounted, QuorumOffByOne, DisjointQuorums,
 		AppendWithoutCheck, TruncateAlways, CommitNotClamped, CommitOldTerm, AckBeforeDurable,
 		LocalReads, ReadBeforeCommit, ReadWithoutConfirmation, LeaseWithoutMargin, VoteDuringLease,
 		ChangeBeforeCommit, ChangeWhileChanging, SessionsNotInSnapshot, OldSnapshotInstalled,
@@ -188,6 +191,7 @@ func bugs() []declare.Bug {
 		bug(AppendWithoutCheck, "AppendEntries are accepted without the consistency check (section 3.5)", "state machine safety, log matching, "+lost),
 		bug(TruncateAlways, "Every AppendEntries truncates the log, even a delayed one (figure 3.1)", lost),
 		bug(QuorumOffByOne, "One server fewer than a majority counts as a quorum (section 3.4)", lost+", election safety"),
+		bug(DisjointQuorums, "The election quorum and the commit quorum need not intersect (Flexible Paxos, Howard et al. 2016)", lost),
 		bug(LocalReads, "A leader serves gets from its state machine without confirming that it is still the leader (section 6.4)", "linearizable"),
 		bug(TermNotPersisted, "The term and the vote are lost in a crash (section 3.8)", twoVotes, append([]string{"nodes=3"}, frequentCrashes...)...),
 		{Name: string(AckBeforeDurable), Property: lost, Scenario: "raft-hunt", NeedsSlowDisk: true,

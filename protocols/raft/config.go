@@ -19,11 +19,17 @@ type Config struct {
 	// Learners start as members that receive the log but have no vote (§4.2.1).
 	Learners []sim.NodeID
 
+	// ElectionQuorum and CommitQuorum are the numbers of voters that elect a leader and that commit an entry, including
+	// the leader. The default is a majority. ElectionQuorum must exceed half of the voters, and the sum must exceed their
+	// number. If either is set, the leader refuses changes of membership.
+	ElectionQuorum int
+	CommitQuorum   int
+
 	ElectionMin time.Duration // each reset samples an election timeout from [ElectionMin, ElectionMax]; default 150ms
 	ElectionMax time.Duration // default twice ElectionMin
 	Heartbeat   time.Duration // heartbeat interval of an idle leader; default a third of ElectionMin
 	PreVote     bool          // check that an election could be won before starting it (§9.6)
-	CheckQuorum bool          // a leader without a majority steps down (§6.2), and voters that hear from a leader reject candidates (§4.2.3)
+	CheckQuorum bool          // a leader without a commit quorum steps down (§6.2), and voters that hear from a leader reject candidates (§4.2.3)
 
 	MaxBatch           int  // maximum entries per AppendEntries; default 64; 1 disables batching
 	Window             int  // maximum non-empty AppendEntries, or snapshot chunks, in flight per follower, and the leader's log writes in flight; default 16; 1 disables pipelining (§10.2.2)
@@ -51,7 +57,7 @@ type ReadMode string
 // The ways to serve a Get.
 const (
 	ReadLog   ReadMode = ""           // as an entry of the log
-	ReadIndex ReadMode = "read-index" // from the state machine, once a majority has confirmed the leadership
+	ReadIndex ReadMode = "read-index" // from the state machine, once a commit quorum has confirmed the leadership
 	ReadLease ReadMode = "lease"      // from the state machine, while a clock-based lease holds
 	ReadLocal ReadMode = "local"      // from the state machine immediately; unsafe, because the result may be stale
 	ReadStale ReadMode = "stale"      // like ReadLocal, but on any server, also one without a leader, as in ZooKeeper
@@ -71,6 +77,9 @@ func (c Config) withDefaults() Config {
 	if c.Voters == nil {
 		c.Voters = voting.Voters(c.Servers, c.Learners)
 	}
+	if c.Bug == DisjointQuorums && c.CommitQuorum == 0 {
+		c.CommitQuorum = c.largestDisjointCommitQuorum()
+	}
 	c.MaxBatch = cmp.Or(c.MaxBatch, 64)
 	c.Window = cmp.Or(c.Window, 16)
 	c.SnapshotChunk = cmp.Or(c.SnapshotChunk, 4096)
@@ -86,6 +95,7 @@ func (c Config) Validate() error {
 		wrong("Servers is %d, want 1 to %d", c.Servers, maxServers)
 	}
 	c.validateTimeouts(wrong)
+	c.validateQuorums(wrong)
 	for _, field := range []struct {
 		name  string
 		value int

@@ -21,6 +21,7 @@ var planted = []struct {
 	{bug: raft.VoteWithoutLogCheck, by: "fail agree", says: "leader completeness"},
 	{bug: raft.VoteWithoutLogCheck, by: "rejoin", says: "leader completeness"},
 	{bug: raft.QuorumOffByOne, by: "follower failure", says: "every quorum holds the committed prefix"},
+	{bug: raft.DisjointQuorums, by: "follower failure", says: "every quorum holds the committed prefix"},
 	{bug: raft.AppendWithoutCheck, by: "rejoin", says: "log matching"},
 	{bug: raft.AppendWithoutCheck, by: "backup", says: "state machine safety"},
 	{bug: raft.CommitNotClamped, by: "backup", cfg: bare, says: "state machine safety"},

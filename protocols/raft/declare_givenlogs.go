@@ -23,6 +23,8 @@ func (p Params) givenCluster(servers int) (*raftlogs.Cluster, error) {
 		return nil, errors.New(`params.terms: terms without logs, want params.logs too, such as [1 1, "1", ""]`)
 	case p.Learners != nil && len(*p.Learners) > 0:
 		return nil, errors.New("params.logs: logs together with learners, want only voters")
+	case p.ElectionQuorum != 0 || p.CommitQuorum != 0: // majorities decide which logs can occur, and which entries are safe
+		return nil, errors.New("params.logs: logs together with election-quorum or commit-quorum, want the default quorums")
 	case len(*p.Logs) > maxServers:
 		return nil, errors.New("params.logs: more than 64 logs, want one for each node")
 	}
@@ -57,7 +59,7 @@ func (p Params) GivenLogs() any {
 			log := &servers[candidate].log
 			return servers[voter].isUpToDate(RequestVote{LastIndex: log.last(), LastTerm: log.lastTerm()})
 		},
-		IsQuorum: func(voters []sim.NodeID) bool { return servers[0].isQuorum(setOf(voters)) },
+		IsQuorum: func(voters []sim.NodeID) bool { return servers[0].isQuorum(electionQuorum, setOf(voters)) },
 	}
 }
 

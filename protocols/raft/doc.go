@@ -36,6 +36,12 @@
 // term (Config.NoEntryAtTermStart), batching (MaxBatch 1), pipelining (Window 1), Pre-Vote and CheckQuorum. Config.Bug
 // plants one of the implementation bugs listed under Bug.
 //
+// # Flexible quorums
+//
+// Config.ElectionQuorum and Config.CommitQuorum replace the majorities, as in Flexible Paxos. A smaller commit quorum
+// waits for fewer followers, and needs a larger election quorum. A leader then outlasts more failures of its followers,
+// but fewer servers may be down when it fails. Every kind of read stays as safe as with majorities. The membership is fixed.
+//
 // # Batching
 //
 // A leader has at most Config.Window messages in flight to each follower, and as many records in flight to its own
@@ -77,6 +83,7 @@
 //     cited without a source refer to it.
 //   - Diego Ongaro, John Ousterhout, In Search of an Understandable Consensus Algorithm, USENIX ATC 2014.
 //   - Diego Ongaro, Bug in single-server membership changes, raft-dev mailing list, 10 July 2015.
+//   - Heidi Howard, Dahlia Malkhi, Alexander Spiegelman, Flexible Paxos: Quorum Intersection Revisited, OPODIS 2016.
 //   - Heidi Howard, Ittai Abraham, Raft does not Guarantee Liveness in the face of Network Faults, 2020: why PreVote
 //     and CheckQuorum go together.
 //   - go.etcd.io/raft: the states probe, replicate and snapshot.

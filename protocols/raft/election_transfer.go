@@ -56,6 +56,8 @@ func (h handover) isRequestedBy(from sim.NodeID, m TransferRequest) bool {
 // onTransferRequest starts a leadership transfer (§3.10), unless one is in progress or the target is not another voter.
 // While p.handover is set, the leader accepts no commands and does not rely on its lease. It brings the target up to
 // date, and gives up after an election timeout.
+//
+// The target needs an election quorum. If only a smaller commit quorum is up, its campaign deposes the leader and elects nobody.
 func (p *Process) onTransferRequest(env *sim.Env, from sim.NodeID, m TransferRequest) {
 	if p.role != Leader {
 		env.Send(from, TransferReply{ID: m.ID, Status: kv.NotLeader, Leader: p.leader})

@@ -6,8 +6,8 @@ import (
 	"lightcone/sim"
 )
 
-// hasLease reports whether the leader holds a lease: a majority has answered messages sent so recently that none of them
-// can have voted for another leader since (§6.4.1). With CheckQuorum, a follower does not vote within ElectionMin of
+// hasLease reports whether the leader holds a lease: a commit quorum has answered messages sent so recently that none
+// of them can have voted for another leader since (§6.4.1). With CheckQuorum, a follower does not vote within ElectionMin of
 // hearing from the leader, on its own clock. With clock rates within 1±d, that is at least ElectionMin/(1+d) of true
 // time, during which the leader's clock advances by at least ElectionMin*(1-d)/(1+d).
 func (p *Process) hasLease(at sim.Local) bool {

@@ -1,6 +1,7 @@
 package measure
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -121,10 +122,10 @@ func (t *Track) updateQuorums(v sim.View) {
 	case len(sets) > 0:
 		t.quorums = t.quorums[:0]
 		for _, voters := range sets {
-			t.quorums = append(t.quorums, quorum{voters, len(voters)/2 + 1})
+			t.quorums = append(t.quorums, quorum{voters, cmp.Or(t.Quorum, len(voters)/2+1)})
 		}
 	case t.quorums == nil:
-		all := quorum{need: t.Majority}
+		all := quorum{need: cmp.Or(t.Quorum, t.Majority)}
 		for id := range sim.NodeID(t.Servers) {
 			all.voters = append(all.voters, id)
 		}

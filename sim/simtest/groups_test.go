@@ -110,6 +110,7 @@ func TestMinorityFollowsTheGroups(t *testing.T) {
 		"MaxDown":  {HuntOptions{MaxDown: 1}, [][2]int{{1, 0}, {0, 1}}},
 		"Lies":     {HuntOptions{Also: Lies}, [][2]int{{1, 0}, {0, 1}}},
 		"Learners": {HuntOptions{Learners: 2}, [][2]int{{0, 1}}},
+		"Quorum":   {HuntOptions{Quorum: 4}, [][2]int{{0, 1}}},
 	} {
 		c.options.Also |= LastingFaults
 		h, err := newHunter(memberGroups(0, layout...), c.options)

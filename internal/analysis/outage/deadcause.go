@@ -1,6 +1,7 @@
 package outage
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"sort"
@@ -83,7 +84,7 @@ func (s *Service) leaderCannotReceive() Cause {
 	leader := holders[0]
 	hearing := s.servers(func(id sim.NodeID) bool { return id != leader && v.Works(id) && v.Delivers(leader, id) })
 	unheard := slices.DeleteFunc(slices.Clone(hearing), func(id sim.NodeID) bool { return v.Delivers(id, leader) })
-	needed := max(s.Instance.Majority-1, 1)
+	needed := max(cmp.Or(s.Instance.QuorumSizes.Commit, s.Instance.Majority)-1, 1)
 	if len(hearing) < needed || len(hearing)-len(unheard) >= needed {
 		return Cause{}
 	}
@@ -113,10 +114,10 @@ func (s *Service) Lacking() Cause {
 		return Cause{}
 	}
 	if in.Voters == nil {
-		return s.noQuorum(voting.Voters(s.Servers, nil), in.Majority)
+		return s.noQuorum(voting.Voters(s.Servers, nil), cmp.Or(in.FixedQuorum(s.Servers), in.Majority))
 	}
 	for _, voters := range in.Voters(v) {
-		if c := s.noQuorum(voters, voting.Majority(len(voters))); c.Name != "" {
+		if c := s.noQuorum(voters, in.QuorumSizes.ForProgress(len(voters))); c.Name != "" {
 			return c
 		}
 	}

@@ -22,7 +22,7 @@ func (s written) attackOn(sampled *scenario.Scenario, assumes declare.Assumption
 	}
 	a := faults.Allowed(sampled, network, assumes)
 	if s.requestsOperations() {
-		a.Model.Operations = s.Declaration().Operations
+		a.Model.Operations = operationsOf(sampled)
 	}
 	return a, a.CanAct()
 }

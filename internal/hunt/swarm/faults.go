@@ -149,11 +149,12 @@ func (s written) operations() choice {
 	if len(p.Roles) > 0 {
 		whom = "node: " + p.Roles[0] + ", "
 	}
+	operations := operationsOf(s.Scenario)
 	c := oneOf()
 	const seldom, often = 30, 150 // requests in the scenario's duration
 	for _, times := range []time.Duration{seldom, often} {
 		var all []string
-		for _, name := range p.Operations {
+		for _, name := range operations {
 			all = append(all, fmt.Sprintf("faults[]={kind: ask, %soperation: %s, up: exponential(mean=%v)}", whom, name, time.Duration(s.Duration)/times))
 		}
 		for i := range all {
@@ -165,8 +166,15 @@ func (s written) operations() choice {
 		}
 		c.options = append(c.options, harsh(1, all...))
 	}
-	c.options = append(c.options, absent(len(c.options)).inFailovers(2*len(p.Operations)).inContests(1))
+	c.options = append(c.options, absent(len(c.options)).inFailovers(2*len(operations)).inContests(1))
 	return c
+}
+
+// operationsOf returns the operator requests that a scenario's parameters allow.
+func operationsOf(s *scenario.Scenario) []string {
+	p := s.Declaration()
+	in, _ := p.Build(s.Params, s.NodeCount()) // the scenario has been validated
+	return p.OperationsOf(&in)
 }
 
 // requestsOperations reports whether the swarm adds the protocol's operator requests to the scenario's faults.

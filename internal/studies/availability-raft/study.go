@@ -56,6 +56,7 @@ func describe(p *scenario.Plan) (Replicated, error) {
 	errs := scenario.Refuse(p.Scenario, "the failover formula covers only crashes and constant latencies",
 		"clients", "network.timing", "network.matrix", "network.loss", "network.bursts", "network.reorder", "network.duplicate",
 		"network.corrupt", "network.bandwidth", "disk.latency", "clocks")
+	errs = append(errs, scenario.Refuse(p.Scenario, "the formulas assume majorities", "params.election-quorum", "params.commit-quorum")...)
 	errs = append(errs, scenario.Refuse(p.Scenario, "the failover formula treats all servers alike", "params.learners", "leader", "witnesses")...)
 	if !ok {
 		return Replicated{}, fmt.Errorf("protocol is %q, want raft, which has a failover formula", p.Scenario.Protocol)

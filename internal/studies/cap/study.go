@@ -54,7 +54,7 @@ func divided(p *scenario.Plan) (*division, error) {
 	if _, ok := s.Params.(*raft.Params); !ok || s.Clients == nil || s.Clients.Deadline == 0 || s.Network.Latency == nil {
 		return nil, errors.New("want protocol raft, clients with a deadline, and network.latency")
 	}
-	if errs := scenario.Refuse(s, "the study counts every server as a voter", "params.learners"); len(errs) > 0 {
+	if errs := scenario.Refuse(s, "the study needs a majority of all servers", "params.learners", "params.election-quorum", "params.commit-quorum"); len(errs) > 0 {
 		return nil, errors.Join(errs...)
 	}
 	d := &division{deadline: sim.Time(s.Clients.Deadline), minority: map[sim.NodeID]bool{}, leaders: measure.NewReignWatch("leader")}

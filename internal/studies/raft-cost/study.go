@@ -92,6 +92,7 @@ func costOf(s *scenario.Scenario) (costForm, error) {
 		"network.timing", "network.jitter", "network.loss", "network.bursts", "network.duplicate", "network.reorder",
 		"network.corrupt", "network.bandwidth", "disk.latency", "clocks.drift", "clocks.walk", "clients.hedge", "clients.tokens",
 		"params.bug")
+	errs = append(errs, scenario.Refuse(s, "the closed forms assume majorities", "params.election-quorum", "params.commit-quorum")...)
 	errs = append(errs, scenario.Refuse(s, "the closed forms treat all servers alike", "params.learners", "leader", "witnesses")...)
 	switch {
 	case n.Matrix == "":

@@ -60,6 +60,7 @@ func fitsElections(s *scenario.Scenario) (consensus.FirstElection, error) {
 		"network.timing", "network.matrix", "network.loss", "network.bursts", "network.duplicate", "network.reorder",
 		"network.corrupt", "network.bandwidth", "clocks.walk", "clocks.sync", "disk.latency", "clients", "params.pre-vote",
 		"params.bug")
+	errs = append(errs, scenario.Refuse(s, "the model assumes majorities", "params.election-quorum", "params.commit-quorum")...)
 	errs = append(errs, scenario.Refuse(s, "the model treats all servers alike", "params.learners", "leader", "witnesses")...)
 	var ok bool
 	m.Fast, m.Slow, ok = bounds(n.Latency)

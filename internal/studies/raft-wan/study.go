@@ -96,6 +96,7 @@ func draw(r *studies.Report, reigns []measure.Reign) {
 func fastestAnswers(s *scenario.Scenario) ([]time.Duration, error) {
 	trip, err := studies.RoundTrips(s)
 	errs := scenario.Refuse(s, "the lower bounds count every server as a voter", "params.learners")
+	errs = append(errs, scenario.Refuse(s, "the lower bounds assume majorities", "params.election-quorum", "params.commit-quorum")...)
 	if err := errors.Join(append(errs, err)...); err != nil {
 		return nil, err
 	}

@@ -278,8 +278,11 @@ func (r *sceneRecorder) sceneOf(o *scenario.Outcome, found findings) *Scene {
 }
 
 // majorityOf returns the number of servers that a decision needs, or 0 if some servers have no vote or an operator's
-// command may change the membership.
+// command may change the membership. It also returns 0 if the quorums are not majorities.
 func majorityOf(p *scenario.Plan) int {
+	if !p.Instance.QuorumSizes.AreMajorities(p.Scenario.NodeCount()) {
+		return 0
+	}
 	if len(p.Instance.Learners) > 0 || slices.ContainsFunc(p.Scenario.Faults, func(f scenario.Fault) bool { return f.Kind == "ask" }) {
 		return 0
 	}

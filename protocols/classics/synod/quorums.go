@@ -51,7 +51,8 @@ func CheckQuorums(phase1, phase2 Quorum, nodes int) ([]declare.Warning, error) {
 	if err := errors.Join(phase1.check(phase1Key, nodes), phase2.check(phase2Key, nodes)); err != nil {
 		return nil, err
 	}
-	if phase1.Of(nodes)+phase2.Of(nodes) > nodes {
+	sizes := declare.QuorumSizes{Election: int(phase1), Commit: int(phase2)}
+	if sizes.Intersect(nodes) {
 		return nil, nil
 	}
 	// A run shows only the warnings about parameters that its scenario sets.

@@ -56,6 +56,7 @@ func Open(c *scenario.Catalog, arg string, sets []string) (*Subject, error) {
 		Config: sim.Config{Nodes: s.NodeCount(), New: plan.Instance.New},
 		Limits: huntoptions.ForTolerates(plan.Instance.Assumes),
 	}
+	subject.Limits.Quorum = plan.Instance.FixedQuorum(s.NodeCount())
 	if learners := len(plan.Instance.Learners); learners > 0 {
 		subject.Limits.Learners = learners
 		subject.Setup = fmt.Sprintf("%s runs on %s and %s.", s.Protocol, prose.Count(s.NodeCount()-learners, "voter"), prose.Count(learners, "learner"))
