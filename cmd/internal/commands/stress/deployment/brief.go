@@ -145,7 +145,7 @@ func (r *Results) Caveats() []string {
 func (p *Point) caveats(isCompared bool) []string {
 	// Too few servers need no explanation next to their number, but a protocol that stops with enough of them does.
 	isPuzzling := func(row *Row) bool {
-		return row.Survives == Undecided || row.Violated != "" || row.Left >= max(p.point.instance.Majority, 1)
+		return row.Survives == Undecided || row.Violated != "" || row.Left >= max(p.point.votersForProgress(), 1)
 	}
 	sentences := p.reasons(func(row *Row) bool { return isPuzzling(row) || row.Scope != Several })
 	if isCompared { // there is no headline or setup for each

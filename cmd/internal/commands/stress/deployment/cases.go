@@ -120,9 +120,10 @@ func (p *point) serverCases(kind Kind, isListed func(servers []int) bool) (cases
 }
 
 // leaderInsideCases repeats the losses of places with the leader in them. A leader that nobody places may be anywhere by the
-// time of a fault. That does not matter to a majority, but decides where the only complete copy is.
+// time of a fault. That does not matter to a majority. It decides where the only complete copy is, and whether an
+// election is needed.
 func (p *point) leaderInsideCases(losses []Case) (cases []Case) {
-	if p.firstLeader == sim.Nobody || len(p.given.Leader) > 0 || p.instance.Majority > 0 {
+	if p.firstLeader == sim.Nobody || len(p.given.Leader) > 0 || p.countsVoters() {
 		return nil
 	}
 	for _, c := range losses {
@@ -199,6 +200,9 @@ const maxAtOnce = 5
 
 // severalCases returns the cases in which two or more voters or replicas are lost, and at least one is left.
 func (p *point) severalCases() (cases []Case) {
+	if p.system != nil {
+		return p.worstLossCases()
+	}
 	most := maxAtOnce
 	switch {
 	case p.areReplicasAlike():

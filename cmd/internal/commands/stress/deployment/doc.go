@@ -12,7 +12,8 @@
 // # Cases
 //
 // Without sites, each server is crashed in one case and cut off in another. To count the servers that a store can lose, other
-// cases crash two to five at once, beginning with the leader. A protocol that assumes reliable links is not expected to survive a
+// cases crash two to five at once, beginning with the leader. A quorum system names its smallest fatal loss instead, and the cases
+// crash those servers, and all but one of them. A protocol that assumes reliable links is not expected to survive a
 // cut, so a violation during one does not affect the exit code.
 //
 // After a fault, a service may keep working until a lease runs out. A case therefore lasts at least four times the protocol's

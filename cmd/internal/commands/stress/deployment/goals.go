@@ -128,7 +128,7 @@ func (t *Test) criterionOf(g goal.Goal) (criterion, error) {
 			return func(p *Point) goal.Proposal { return p.proposeFurther(g.Value) }, nil
 		}
 		for _, p := range t.points {
-			if p.instance.Majority == 0 { // a majority survives wherever the leader is
+			if !p.countsVoters() { // a majority survives wherever the leader is
 				p.repeatForEachLeader(true)
 			}
 		}

@@ -46,7 +46,7 @@ func (p *point) loadDelaysFailover() bool {
 
 // mayChangeLeader reports whether a case may elect a new leader. A leader that is cut off from a majority steps down too.
 func (p *point) mayChangeLeader(c Case) bool {
-	if c.Kind == Lost && p.left(c) < p.instance.Majority {
+	if c.Kind == Lost && p.left(c) < p.votersForProgress() {
 		return false
 	}
 	return c.Kind == CutOff || c.Kind != NoFault && !p.keepsLeader(c)

@@ -166,7 +166,7 @@ func (e *enumeration) runsOf(p path) int {
 	switch {
 	case p.length == 1:
 		return e.rounds * len(e.starts)
-	case e.instance.Majority > 0 && e.arePairsRare():
+	case e.countsVoters() && e.arePairsRare():
 		return 1
 	}
 	return len(e.starts)

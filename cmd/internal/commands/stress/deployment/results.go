@@ -40,9 +40,11 @@ type Point struct {
 	Headline string   `json:"headline"`
 	// Survives is the largest scope of which any one may be lost: site, zone or server. Otherwise it is "".
 	Survives Scope `json:"survives"`
-	// AtOnce is the number of voters or replicas whose loss at once it has survived, up to five.
-	AtOnce int    `json:"at_once"`
-	Cases  []*Row `json:"cases"`
+	// AtOnce is the number of voters or replicas whose loss at once it has survived, up to five. With a quorum system,
+	// it has no such limit.
+	AtOnce int         `json:"at_once"`
+	Load   *QuorumLoad `json:"quorum_load,omitempty"` // nil without a quorum system
+	Cases  []*Row      `json:"cases"`
 	// Further has the user's own case, and the faults other than clean losses. Of the other fields, only the headline
 	// shows them, and only if they violate a check.
 	Further []*FurtherRow `json:"further_cases"`
@@ -139,6 +141,7 @@ func (t *Test) Results(records batch.Records, commandOn func(subcommand string) 
 		}
 		outcome.Survives = outcome.survivedScope()
 		outcome.AtOnce = outcome.survivedAtOnce()
+		outcome.Load = p.quorumLoad()
 		if slices.ContainsFunc(outcome.Cases, losesWrites) {
 			outcome.Setup = append(outcome.Setup, p.paramsLine())
 		}

@@ -313,6 +313,11 @@ func (r *Results) Table() *report.Grid {
 		g.Columns = append(g.Columns, columns("down a year", "availability", "main cause")...)
 	}
 	g.Columns = append(g.Columns, columns("survives the loss of", "servers it can lose", "failover")...)
+	hasLoad := slices.ContainsFunc(r.Points, func(p *Point) bool { return p.Load != nil })
+	if hasLoad {
+		g.Columns = append(g.Columns, columns("quorum load")...)
+		g.Caption += " " + loadLegend
+	}
 	if !r.shareTimers() {
 		g.Columns = append(g.Columns, columns("longest timer")...)
 	}
@@ -323,6 +328,9 @@ func (r *Results) Table() *report.Grid {
 			cells = append(cells, p.Downtime.cells()...)
 		}
 		cells = append(cells, p.survivalCell(), report.Cell{Text: p.atOnceText()}, report.Cell{Text: p.failoverText()})
+		if hasLoad {
+			cells = append(cells, p.Load.cell())
+		}
 		if !r.shareTimers() {
 			cells = append(cells, report.Cell{Text: p.point.longestTimerText()})
 		}
@@ -373,10 +381,10 @@ func (p *Point) survivalCell() report.Cell {
 // atOnceText returns how many of the voters or replicas may be lost at once.
 func (p *Point) atOnceText() string {
 	all := p.Cases[0].Left
-	hasFatalPair := slices.ContainsFunc(p.Cases, func(row *Row) bool {
-		return row.Kind == Lost && len(row.Servers) == 2 && row.fails() && !row.isOpen()
-	})
-	isUntried := p.AtOnce == maxAtOnce || p.AtOnce == 1 && !p.point.areReplicasAlike() && !hasFatalPair
+	isUntried := p.AtOnce == maxAtOnce || p.AtOnce == 1 && !p.point.areReplicasAlike() && !p.hasFatalLossOf(2)
+	if p.point.system != nil { // a workload that needs only read quorums may outlast the write quorums
+		isUntried = p.AtOnce > 0 && !p.hasFatalLossOf(p.AtOnce+1)
+	}
 	isNextOpen := slices.ContainsFunc(p.Cases, func(row *Row) bool {
 		return row.Kind == Lost && row.isOpen() && max(len(row.Servers), 1) == p.AtOnce+1
 	})

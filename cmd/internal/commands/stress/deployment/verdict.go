@@ -182,6 +182,9 @@ func (p *Point) survivedAtOnce() (count int) {
 	if p.Cases[0].fails() || slices.ContainsFunc(p.lossesOf(Server), (*Row).fails) {
 		return 0
 	}
+	if p.point.system != nil {
+		return p.survivedWorstLosses()
+	}
 	count = 1
 	for _, row := range p.Cases {
 		if row.Scope == Several && p.point.areReplicasAlike() && !row.fails() && len(row.Servers) == count+1 {

@@ -100,6 +100,9 @@ func (p *Point) headline() string {
 	if shared := p.helperInFatalSite(); shared != "" {
 		sentences = append(sentences, shared)
 	}
+	if p.point.system != nil {
+		sentences = append(sentences, p.quorumSentences()...)
+	}
 	open := p.rows(func(row *Row) bool { return row.Survives == Undecided })
 	if len(open) > 0 {
 		sentences = append(sentences, prose.Count(len(open), "case")+" could not be decided.")
