@@ -10,15 +10,12 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
-	"lightcone/internal/files/outdir"
 	"lightcone/internal/search/mutant"
-	"lightcone/internal/search/pool"
 	"lightcone/internal/text/progress"
 )
 
@@ -26,6 +23,7 @@ import (
 type Options struct {
 	Package  string
 	Run      string // as for go test
+	Tags     string // as for go test
 	Mutants  int    // the size of a sample; 0 means all
 	Progress *progress.Line
 }
@@ -37,6 +35,8 @@ type Audit struct {
 	Properties  []string
 	Findings    []*Finding
 	Interrupted bool
+	// Unreliable lists the tests that passed at first, and later failed without any mutant. They catch no mutant.
+	Unreliable []string
 
 	// Failure is the output of the tests if they fail without any mutant. Nothing else is then set.
 	Failure string
@@ -54,6 +54,7 @@ type Result struct {
 	BugTest     string
 
 	number int
+	test   string // the ordinary test that has caught it, or ""
 }
 
 // Verdict classifies a mutant.
@@ -75,11 +76,15 @@ type auditor struct {
 	*tests
 	Audit
 
-	hunts      int    // the calls that have a record
-	huntTests  string // a pattern for their tests
-	otherTests string // a pattern for the tests that do more; "" if there are none
-	skipped    string // a pattern for the tests that only hunt, which may be subtests of those
-	limit      time.Duration
+	hunts     int      // the calls that have a record
+	notHunts  []string // the tests to skip so that only those with a hunt run
+	hasOthers bool     // some test does more than its hunt
+	notOthers []string // the tests to skip so that only those run
+	limit     time.Duration
+
+	// ordinary is held for reading while the other tests run, and for writing while a failure of theirs is checked. It also guards
+	// Audit.Unreliable.
+	ordinary sync.RWMutex
 }
 
 // Run audits a package. If the context ends after the original has passed, Run returns the results so far.
@@ -105,6 +110,10 @@ func Run(ctx context.Context, o Options) (*Audit, error) {
 	if err == nil {
 		err = a.confirmFindings(ctx)
 	}
+	if failure, isOriginal := errors.AsType[*originalFailure](err); isOriginal && ctx.Err() == nil {
+		return &Audit{Failure: failure.output}, nil
+	}
+	slices.Sort(a.Unreliable)
 	if ctx.Err() != nil {
 		a.Interrupted = true
 		a.Findings = findings(a.Results, false)
@@ -115,7 +124,11 @@ func Run(ctx context.Context, o Options) (*Audit, error) {
 
 func (a *auditor) build(ctx context.Context, scratch string) ([]*Mutant, error) {
 	a.Progress.Set("building the mutants")
-	pkg, err := listPackage(ctx, a.Package)
+	flags, err := goFlags(ctx, a.Tags)
+	if err != nil {
+		return nil, err
+	}
+	pkg, err := listPackage(ctx, a.Package, flags)
 	if err != nil {
 		return nil, err
 	}
@@ -127,7 +140,7 @@ func (a *auditor) build(ctx context.Context, scratch string) ([]*Mutant, error) 
 	if mutants == nil {
 		return nil, a.noHandlers()
 	}
-	a.tests, err = compile(ctx, pkg.Dir, sources, mutants, scratch)
+	a.tests, err = compile(ctx, pkg.Dir, flags, sources, mutants, scratch)
 	return mutants, err
 }
 
@@ -168,18 +181,18 @@ func (a *auditor) record(ctx context.Context) ([]byte, error) {
 		a.binary = r.Executable
 	}
 	a.hunts = len(e.reports)
-	a.huntTests = a.pattern(hunting)
+	a.notHunts = allBut(hunting, e.tests("PASS"))
 	others := slices.DeleteFunc(e.tests("PASS"), func(name string) bool {
 		return slices.ContainsFunc(hunting, func(hunt string) bool { return isWithin(hunt, name) || isWithin(name, hunt) })
 	})
-	a.otherTests = a.pattern(append(others, partial...))
-	var skipped []string
+	others = append(others, partial...)
+	a.hasOthers = len(others) > 0
+	a.notOthers = allBut(others, e.tests("PASS"))
 	for _, hunt := range hunting {
 		if !slices.ContainsFunc(partial, func(name string) bool { return isWithin(name, hunt) }) {
-			skipped = append(skipped, "^"+strings.ReplaceAll(regexp.QuoteMeta(hunt), "/", "$/^")+"$")
+			a.notOthers = append(a.notOthers, hunt)
 		}
 	}
-	a.skipped = strings.Join(skipped, "|")
 	a.limit = 20*e.took + time.Minute // generous, since a mutant must not count as caught on a busy machine
 	return marks, nil
 }
@@ -187,21 +200,12 @@ func (a *auditor) record(ctx context.Context) ([]byte, error) {
 // isWithin reports whether a test is another one, or one of its subtests.
 func isWithin(test, other string) bool { return strings.HasPrefix(test+"/", other+"/") }
 
-// pattern returns the value of -test.run for the top-level tests of some tests, or "" if there are none.
-func (a *auditor) pattern(tests []string) string {
-	if len(tests) == 0 {
-		return ""
-	}
-	quoted := make([]string, len(tests))
-	for i, name := range tests {
-		topLevel, _, _ := strings.Cut(name, "/")
-		quoted[i] = regexp.QuoteMeta(topLevel)
-	}
-	pattern := "^(" + strings.Join(slices.Compact(quoted), "|") + ")$"
-	if _, subtests, ok := strings.Cut(a.Options.Run, "/"); ok {
-		pattern += "/" + subtests
-	}
-	return pattern
+// allBut returns the top-level tests among all that contain none of the wanted tests. Skipping those leaves the user's pattern as
+// it is, which may select subtests.
+func allBut(wanted, all []string) []string {
+	return slices.DeleteFunc(slices.Clone(all), func(name string) bool {
+		return name != topLevel(name) || slices.ContainsFunc(wanted, func(test string) bool { return isWithin(test, name) })
+	})
 }
 
 // choose drops the mutants of code that is no handler after all, and samples the others at even distances.
@@ -223,113 +227,6 @@ func (a *auditor) choose(mutants []*Mutant, marks []byte) error {
 			a.Results = append(a.Results, all[(2*i+1)*len(all)/(2*n)])
 		}
 	}
-	return nil
-}
-
-func (a *auditor) tryAll(ctx context.Context, marks []byte) error {
-	done := 0
-	a.Progress.Set("tried 0 of %d changes", len(a.Results))
-	try := func(r *Result) error { return a.try(ctx, r, marks[r.number]) }
-	var first error
-	for err := range pool.InOrder(pool.Size(0), slices.Values(a.Results), try) {
-		if first == nil { // the others must end before the results are read
-			first = err
-		}
-		done++
-		a.Progress.Set("tried %d of %d changes", done, len(a.Results))
-	}
-	return first
-}
-
-// try gives a mutant its verdict, unless it returns an error.
-func (a *auditor) try(ctx context.Context, r *Result, marks byte) error {
-	if marks&mutant.Acts != 0 {
-		job := &mutant.Job{Stage: mutant.Try, Mutant: r.number}
-		e, err := a.start(ctx, process{job: job, active: mutant.None, run: a.huntTests, limit: a.limit})
-		if err != nil {
-			return err
-		}
-		if isOver, err := a.read(r, e); isOver || err != nil {
-			return err
-		}
-		if len(e.reports) < a.hunts { // a handler may have called t.Fatal, or the test may check that its hunt was whole
-			if err := a.confirm(ctx, r); err != nil || r.Verdict != Untried {
-				return err
-			}
-		}
-	}
-	if a.otherTests != "" {
-		e, err := a.start(ctx, process{active: r.number, run: a.otherTests, skip: a.skipped, limit: a.limit})
-		if err != nil {
-			return err
-		}
-		if e.failed {
-			r.catch(e.catcher())
-			return nil
-		}
-	}
-	switch {
-	case r.Effect != nil:
-		r.Verdict = Unnoticed
-	case marks == 0:
-		r.Verdict = NeverRan
-	default:
-		r.Verdict = Harmless
-	}
-	return nil
-}
-
-func (r *Result) catch(by mutant.Catcher) {
-	r.Verdict = Caught
-	r.CaughtBy = by
-	r.Effect = nil
-}
-
-// read takes in the reports of a job, and reports whether a hunt has failed.
-func (a *auditor) read(r *Result, e *exit) (hasFailed bool, err error) {
-	for _, report := range e.reports {
-		switch {
-		case report.Bug != nil:
-			r.Verdict = MetBug
-			r.Bug = report.Bug
-			r.BugTest = report.Test
-			return true, a.keepRepro(r)
-		case report.CaughtBy != mutant.Catcher{}:
-			r.catch(report.CaughtBy)
-			return true, nil
-		case report.Effect.IsWorseThan(r.Effect):
-			r.Effect = report.Effect
-		}
-	}
-	return false, nil
-}
-
-// keepRepro moves the repro of a bug, if there is one, out of the scratch folder.
-func (a *auditor) keepRepro(r *Result) error {
-	scratch := r.Bug.Repro
-	if scratch == "" {
-		return nil
-	}
-	dir := filepath.Join(outdir.For(a.dir), "mutate")
-	r.Bug.Repro = filepath.Join(dir, fmt.Sprintf("mutant-%d.json", r.number))
-	return errors.Join(os.MkdirAll(dir, 0o700), os.Rename(scratch, r.Bug.Repro))
-}
-
-// confirm runs the whole hunts with a mutant.
-func (a *auditor) confirm(ctx context.Context, r *Result) error {
-	job := &mutant.Job{Stage: mutant.Confirm, Mutant: r.number}
-	e, err := a.start(ctx, process{job: job, active: r.number, run: a.huntTests, limit: a.limit, allCores: true})
-	if err != nil {
-		return err
-	}
-	if hasFailed, err := a.read(r, e); hasFailed || err != nil {
-		return err
-	}
-	if e.failed {
-		r.catch(e.catcher())
-		return nil
-	}
-	r.IsConfirmed = true
 	return nil
 }
 

@@ -2,8 +2,12 @@ package mutate
 
 import (
 	"go/ast"
+	"reflect"
 	"regexp"
 	"slices"
+	"strconv"
+
+	"lightcone/sim"
 )
 
 // displayMethods only show or copy the state.
@@ -13,15 +17,30 @@ func displays(f *ast.FuncDecl) bool {
 	return f.Recv != nil && slices.Contains(displayMethods, f.Name.Name)
 }
 
-// These match lists of parameters, under any name of package sim.
+// These match lists of parameters.
 var (
 	takesEnv  = regexp.MustCompile(`\*(\w+\.)?Env\b|\*\w+\.Line\b`)
-	takesView = regexp.MustCompile(`\b\w+\.View\b|\*\w+\.Event\b|\btesting\.`)
+	takesView = regexp.MustCompile(`\b(\w+)\.(?:View|Event)\b`)
+	takesTest = regexp.MustCompile(`\btesting\.`)
 )
 
 // checks reports whether a function is a property, an observer or a test.
 func (s *Source) checks(f *ast.FuncType) bool {
-	return !s.handles(f) && takesView.MatchString(s.textOf(f.Params))
+	params := s.textOf(f.Params)
+	isOfSim := func(match []string) bool { return match[1] == s.nameOfSim() } // a protocol may have views and events of its own
+	observes := slices.ContainsFunc(takesView.FindAllStringSubmatch(params, -1), isOfSim)
+	return !s.handles(f) && (observes || takesTest.MatchString(params))
+}
+
+// nameOfSim returns the name under which the file imports package sim.
+func (s *Source) nameOfSim() string {
+	path := strconv.Quote(reflect.TypeFor[sim.Event]().PkgPath())
+	for _, spec := range s.tree.Imports {
+		if spec.Path.Value == path && spec.Name != nil {
+			return spec.Name.Name
+		}
+	}
+	return "sim"
 }
 
 func (s *Source) handles(f *ast.FuncType) bool { return takesEnv.MatchString(s.textOf(f.Params)) }

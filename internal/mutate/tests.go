@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"math"
 	"os"
 	"os/exec"
@@ -19,51 +20,10 @@ import (
 	"time"
 
 	"lightcone/internal/host/build"
+	"lightcone/internal/host/guest"
 	"lightcone/internal/search/mutant"
+	"lightcone/internal/text/prose"
 )
-
-// goPackage is what go list says about a package.
-type goPackage struct {
-	Dir                                string
-	GoFiles, TestGoFiles, XTestGoFiles []string
-}
-
-func listPackage(ctx context.Context, pattern string) (*goPackage, error) {
-	if _, err := exec.LookPath("go"); err != nil {
-		return nil, errors.New("the go command is missing; install Go")
-	}
-	if info, err := os.Stat(pattern); err == nil && !info.IsDir() {
-		return nil, fmt.Errorf("%s is a file, want the folder of a Go package, such as ./lock", pattern)
-	} else if err == nil && !filepath.IsAbs(pattern) {
-		pattern = "./" + filepath.ToSlash(filepath.Clean(pattern)) // go would take a bare name for the standard library's
-	}
-	out, err := build.Output(exec.CommandContext(ctx, "go", "list", "-json=Dir,GoFiles,TestGoFiles,XTestGoFiles", "--", pattern))
-	if err != nil {
-		return nil, err
-	}
-	var p goPackage
-	decoder := json.NewDecoder(bytes.NewReader(out))
-	if decoder.Decode(&p) != nil || decoder.More() {
-		return nil, fmt.Errorf("%s is not a single package; name one, such as ./lock", pattern)
-	}
-	if len(p.TestGoFiles)+len(p.XTestGoFiles) == 0 {
-		return nil, fmt.Errorf("%s has no tests; name a package whose tests call %s", pattern, hunts)
-	}
-	return &p, nil
-}
-
-const hunts = "simtest.Hunt, kvtest.Hunt, hunttest.Run or hunttest.Swarm"
-
-func (p *goPackage) parse() (sources []*Source, _ error) {
-	for _, name := range slices.Concat(p.GoFiles, p.TestGoFiles, p.XTestGoFiles) {
-		s, err := Parse(filepath.Join(p.Dir, name))
-		if err != nil {
-			return nil, err
-		}
-		sources = append(sources, s)
-	}
-	return sources, nil
-}
 
 // tests is the test binary of a package, with all its mutants.
 type tests struct {
@@ -73,13 +33,13 @@ type tests struct {
 }
 
 // compile builds the tests, and changes no file of the package.
-func compile(ctx context.Context, dir string, sources []*Source, mutants []*Mutant, scratch string) (*tests, error) {
+func compile(ctx context.Context, dir, goFlags string, sources []*Source, mutants []*Mutant, scratch string) (*tests, error) {
 	overlay, err := WriteOverlay(sources, mutants, scratch)
 	if err != nil {
 		return nil, err
 	}
 	t := &tests{dir: dir, binary: filepath.Join(scratch, "mutants.test.exe"), scratch: scratch, mutants: len(mutants)}
-	t.goFlags = fmt.Sprintf("GOFLAGS=%s '-overlay=%s'", os.Getenv("GOFLAGS"), overlay)
+	t.goFlags = "GOFLAGS=" + goFlags + " " + quotedFlag("-overlay="+overlay)
 	goTest := func(env ...string) error {
 		cmd := exec.CommandContext(ctx, "go", "test", "-c", "-vet=off", "-o", t.binary)
 		cmd.Dir = dir
@@ -91,7 +51,7 @@ func compile(ctx context.Context, dir string, sources []*Source, mutants []*Muta
 	if mutatedErr == nil {
 		return t, nil
 	}
-	if err := goTest(); err != nil {
+	if err := goTest("GOFLAGS=" + goFlags); err != nil {
 		return nil, err
 	}
 	return nil, fmt.Errorf("the mutants do not compile: %w", mutatedErr)
@@ -99,9 +59,10 @@ func compile(ctx context.Context, dir string, sources []*Source, mutants []*Muta
 
 // process describes one start of the test binary.
 type process struct {
-	job        *mutant.Job // nil for ordinary tests
-	active     int         // the mutant that is active from the start
-	run, skip  string
+	job        *mutant.Job   // nil for ordinary tests
+	active     int           // the mutant that is active from the start
+	run        string        // as for go test
+	skip       []string      // the names of tests or subtests
 	limit      time.Duration // of real time, for code that hangs outside a hunt; 0 means none
 	allCores   bool
 	keepsFiles bool // the repro and diagrams of a failure are for the user
@@ -123,12 +84,12 @@ func (t *tests) start(ctx context.Context, p process) (*exit, error) {
 	}
 	limited, cancel := context.WithTimeout(ctx, cmp.Or(p.limit, math.MaxInt64))
 	defer cancel()
-	cmd := exec.CommandContext(limited, t.binary, "-test.v", "-test.run="+p.run, "-test.skip="+p.skip,
+	cmd := exec.CommandContext(limited, t.binary, "-test.v=test2json", "-test.run="+p.run, "-test.skip="+exactly(p.skip),
 		"-test.parallel=1", "-test.timeout=0")
 	build.Supervise(cmd)
 	cmd.Dir = t.dir
 	cmd.Env = append(cmd.Environ(), t.goFlags, mutant.ActiveVariable+"="+strconv.Itoa(p.active))
-	if p.active != mutant.None {
+	if p.job == nil || p.job.Stage == mutant.Confirm {
 		cmd.Args = append(cmd.Args, "-test.failfast")
 	}
 	if !p.allCores {
@@ -154,21 +115,60 @@ func (t *tests) start(ctx context.Context, p process) (*exit, error) {
 		return nil, errors.Join(ctx.Err(), err)
 	}
 	e := &exit{output: string(output), failed: err != nil, took: time.Since(begin)}
-	lines, _ := os.ReadFile(reports) // a process without a report has no file
-	for line := range bytes.Lines(lines) {
-		var r mutant.Report
-		if json.Unmarshal(line, &r) == nil {
-			e.reports = append(e.reports, r)
-		}
+	if _, cause, isBroken := strings.Cut(e.output, mutant.BrokenMarker); isBroken {
+		cause, _, _ = strings.Cut(cause, "\n")
+		return nil, fmt.Errorf("a test could not save or read its results: %s", cause)
+	}
+	if e.reports, err = readReports(reports); err != nil {
+		return nil, err
+	}
+	if e.failed {
+		return e, t.checkRoom()
 	}
 	return e, nil
 }
 
-var testResult = regexp.MustCompile(`(?m)^ *--- (PASS|FAIL): (\S+)`)
+// exactly returns a pattern for -test.skip that matches only some tests, and their subtests.
+func exactly(names []string) string {
+	anchored := func(name string) string { return "^" + strings.ReplaceAll(regexp.QuoteMeta(name), "/", "$/^") + "$" }
+	return strings.Join(prose.Strings(names, anchored), "|")
+}
 
-// tests returns the tests that have some result, each before its subtests.
+func readReports(name string) (reports []mutant.Report, err error) {
+	lines, err := os.ReadFile(name)
+	if errors.Is(err, fs.ErrNotExist) { // no hunt has had anything to report
+		return nil, nil
+	}
+	for line := range bytes.Lines(lines) {
+		var r mutant.Report
+		if json.Unmarshal(line, &r) != nil {
+			return nil, fmt.Errorf("the report of a test in %s is cut short", name)
+		}
+		reports = append(reports, r)
+	}
+	return reports, err
+}
+
+// checkRoom returns an error if the temporary folder is full. A test may then fail for that reason alone.
+func (t *tests) checkRoom() error {
+	const size = 1 << 16
+	file, err := os.CreateTemp(t.scratch, "room")
+	if err != nil {
+		return err
+	}
+	_, err = file.Write(make([]byte, size))
+	return errors.Join(err, file.Close(), os.Remove(file.Name()))
+}
+
+// Under -test.v=test2json, package testing marks its own lines, so that no output of a test can hide or imitate one.
+var (
+	testFrame = regexp.MustCompile(guest.Marker + ` *(?:===|---) (RUN|PASS|FAIL):? +(\S+)`)
+	noise     = regexp.MustCompile(guest.Marker + `(=== | *--- PASS).*\n|[` + guest.Marker + `\x0e\x0f]`)
+)
+
+// tests returns the tests that have a frame of some kind: RUN, PASS or FAIL.
 func (e *exit) tests(result string) (names []string) {
-	for _, match := range testResult.FindAllStringSubmatch(e.output, -1) {
+	for _, match := range testFrame.FindAllStringSubmatch(e.output, -1) {
 		if match[1] == result {
 			names = append(names, match[2])
 		}
@@ -176,15 +176,35 @@ func (e *exit) tests(result string) (names []string) {
 	return names
 }
 
+// culprit returns the top-level test that has failed, or else the one that was running when the process ended. It returns "" if
+// the process has failed outside all tests.
+func (e *exit) culprit() string {
+	if failed := e.tests("FAIL"); failed != nil {
+		return topLevel(failed[0])
+	}
+	passed := e.tests("PASS")
+	for _, name := range slices.Backward(e.tests("RUN")) {
+		if !slices.Contains(passed, name) {
+			return topLevel(name)
+		}
+	}
+	return ""
+}
+
+func topLevel(test string) string {
+	name, _, _ := strings.Cut(test, "/")
+	return name
+}
+
 // catcher names what has made a process fail without a report.
 func (e *exit) catcher() mutant.Catcher {
-	if failed := e.tests("FAIL"); failed != nil {
-		return mutant.Catcher{Other: failed[0]}
+	if e.tests("FAIL") != nil {
+		return mutant.Catcher{Other: e.culprit()}
 	}
 	return mutant.Catcher{Other: "crash or hang"}
 }
 
 // failures returns the output without the lines that only -test.v adds.
 func (e *exit) failures() string {
-	return strings.TrimSpace(regexp.MustCompile(`(?m)^(=== |\s*--- PASS).*\n`).ReplaceAllString(e.output, ""))
+	return strings.TrimSpace(noise.ReplaceAllString(e.output, ""))
 }

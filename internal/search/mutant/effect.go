@@ -29,6 +29,7 @@ const (
 	Standstill         // far fewer results
 	OtherAnswer        // for a client
 	OtherResult        // the events are equal, but an exported field ends with another value
+	Costlier           // clients wait longer, or an answer takes more messages
 	NeverRuns          // no mutant has this rank, which places the code that no run has reached
 	LostWrite          // a write is missing, or a message does not wait for it
 	Internal           // the lowest: timers, and messages between servers
@@ -48,6 +49,8 @@ type comparison struct {
 	perRank  map[Rank]int
 	original map[outcome]int
 	mutant   map[outcome]int
+
+	originalCost, mutantCost cost
 }
 
 // outcome is something that a run achieves, as the two halves of a sentence: "clients", "get Granted".
@@ -63,6 +66,8 @@ func (c *comparison) add(seed uint64, original, mutant *probe) {
 	c.runs++
 	c.count(original, c.original)
 	c.count(mutant, c.mutant)
+	c.measure(original, &c.originalCost)
+	c.measure(mutant, &c.mutantCost)
 	e := c.firstDifference(original, mutant)
 	if e == nil {
 		return
@@ -106,6 +111,9 @@ func (c *comparison) effect() *Effect {
 	}
 	worst := c.worst
 	worst.Strength = float64(c.perRank[worst.Rank]) / float64(c.runs)
+	if e := c.mutantCost.beyond(c.originalCost); e.IsWorseThan(worst) {
+		worst = e
+	}
 	const enough, seldom = 15, 0.25
 	byText := func(a, b outcome) int {
 		return slices.Compare([]string{a.subject, a.predicate}, []string{b.subject, b.predicate})

@@ -101,3 +101,26 @@ func TestOnlyANewCombinationIsADisagreement(t *testing.T) {
 	require.Nil(t, original.conflict(ending("commit", ""), 1))
 	require.Equal(t, "nodes disagree on server.Result: n0 ends with commit, and n1 with abort", original.conflict(ending("commit", "abort"), 1).Text)
 }
+
+func TestCostOfAnswers(t *testing.T) {
+	// Each of 200 requests takes a wait, and some messages between the two servers.
+	costOf := func(wait sim.Time, messages int) (total cost) {
+		run := &probe{}
+		send := func(at sim.Time, from, to sim.NodeID) {
+			run.acts = append(run.acts, act{deed: deed{kind: sim.Send, node: from, to: to}, time: at})
+		}
+		for i := range sim.Time(200) {
+			send(1000*i, 2, 0)
+			for range messages {
+				send(1000*i+1, 0, 1)
+			}
+			send(1000*i+wait, 0, 2)
+		}
+		newComparison(2).measure(run, &total)
+		return total
+	}
+	original := costOf(10, 2)
+	require.Nil(t, costOf(11, 2).beyond(original))
+	require.Equal(t, "clients wait 2.0 times as long for an answer", costOf(20, 4).beyond(original).Text)
+	require.Equal(t, "an answer to a client takes 3.0 messages between servers instead of 2.0", costOf(10, 3).beyond(original).Text)
+}

@@ -137,19 +137,26 @@ func (j *Job) With(mutant int, f func()) {
 	f()
 }
 
-func (c *Call) send(r Report) error {
+// BrokenMarker precedes an error in the output of a job that could not use its files.
+const BrokenMarker = "lightcone mutate cannot go on: "
+
+// must ends the process if the job cannot use its files. A failed test would be blamed on the code.
+func must(err error) {
+	if err != nil {
+		fmt.Fprintf(os.Stderr, "%s%v\n", BrokenMarker, err)
+		os.Exit(1)
+	}
+}
+
+func (c *Call) send(r Report) {
 	r.Test = c.test
 	file, err := os.OpenFile(c.Reports, os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600)
-	if err != nil {
-		return err
-	}
-	return errors.Join(json.NewEncoder(file).Encode(r), file.Close())
+	must(err)
+	must(errors.Join(json.NewEncoder(file).Encode(r), file.Close()))
 }
 
 // End sends a report that decides the job, and ends the process.
 func (c *Call) End(r Report) {
-	if err := c.send(r); err != nil {
-		fmt.Fprintln(os.Stderr, err)
-	}
+	c.send(r)
 	os.Exit(1)
 }

@@ -2,7 +2,6 @@ package mutant
 
 import (
 	"encoding/json"
-	"errors"
 	"math"
 	"os"
 	"slices"
@@ -79,7 +78,9 @@ func (c *Call) Record(h Hunt) (passed bool, err error) {
 		by, err := h.RunHarsher(&probe{control: c.control})
 		rec.PassesHarsher = err == nil && by == Catcher{}
 	}
-	return true, errors.Join(rec.write(c.record), c.send(report))
+	must(rec.write(c.record))
+	c.send(report)
+	return true, nil
 }
 
 func isPowerOfTwo(n int) bool { return n&(n-1) == 0 }

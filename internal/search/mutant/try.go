@@ -14,9 +14,7 @@ const TryEvents = 500_000
 // Try runs the job's mutant, and reports what has caught it or else what it changes.
 func (c *Call) Try(h Hunt, budget uint64) error {
 	rec, err := readRecord(c.record)
-	if err != nil {
-		return err
-	}
+	must(err)
 	go c.guardMemory()
 	t := &trial{Call: c, hunt: h, original: rec, budget: budget, isRun: map[int]bool{}}
 	c.With(c.Mutant, func() { err = t.search() })
@@ -33,7 +31,8 @@ func (c *Call) Try(h Hunt, budget uint64) error {
 			return err
 		}
 	}
-	return c.send(t.report)
+	c.send(t.report)
+	return nil
 }
 
 // trial is the stage Try of one hunt.

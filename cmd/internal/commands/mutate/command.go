@@ -3,7 +3,6 @@ package mutate
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"os/signal"
@@ -34,7 +33,7 @@ func Command(env *cli.Env) *cobra.Command {
 		Long: `Change one thing at a time in the handlers of a Go package, run its hunts, and list the changes that they do not notice.
 No file of the package is edited. The command needs Go.
 
-Exit codes: 0 whatever is found; 1 the code fails without any change; 2 an error.`,
+Exit codes: 0 whatever is found; 1 the code fails without any change; 2 an error; 4 interrupted.`,
 		Example: `  lightcone mutate ./lock
   lightcone mutate ./store --run TestStore --mutants 100`,
 		Args: cli.ExactArgs(1, "a package, such as ./lock"),
@@ -51,6 +50,7 @@ Exit codes: 0 whatever is found; 1 the code fails without any change; 2 an error
 	}
 	f := cmd.Flags()
 	f.StringVar(&c.Run, "run", "", "run only the tests that match this regular expression")
+	f.StringVar(&c.Tags, "tags", "", "build tags, separated by commas")
 	f.IntVar(&c.Mutants, "mutants", 0, "try only this many changes, spread evenly over the package (default all)")
 	f.BoolVarP(&c.verbose, "verbose", "v", false, "also list every change with its verdict")
 	f.BoolVar(&c.asJSON, "json", false, "print the findings and every change as JSON")
@@ -66,9 +66,14 @@ func (c *command) audit() error {
 	stop()
 	switch {
 	case err != nil && ctx.Err() != nil:
-		return errors.New("lightcone mutate: interrupted before the first change was tried")
+		fmt.Fprintln(c.Err, "lightcone mutate: interrupted before the first change was tried")
+		c.Code = cli.ExitUndecided
+		return nil
 	case err != nil:
 		return fmt.Errorf("lightcone mutate: %w", err)
+	}
+	if audit.Interrupted {
+		c.Code = cli.ExitUndecided
 	}
 	if audit.Failure != "" || slices.ContainsFunc(audit.Results, func(r *mutate.Result) bool { return r.Bug != nil }) {
 		c.Code = cli.ExitCode(sim.Violation)

@@ -12,6 +12,7 @@ type jsonAudit struct {
 	Failure     string        `json:"failure,omitempty"` // of the unchanged code
 	Replay      string        `json:"replay,omitempty"`
 	Interrupted bool          `json:"interrupted"`
+	Unreliable  []string      `json:"unreliable_tests,omitempty"`
 	Total       int           `json:"total"`
 	Findings    []jsonFinding `json:"findings"`
 	Mutants     []jsonMutant  `json:"mutants"`
@@ -36,6 +37,7 @@ type jsonMutant struct {
 
 func (c *command) printJSON(a *mutate.Audit) error {
 	out := jsonAudit{Package: c.Package, Failure: a.Failure, Interrupted: a.Interrupted, Total: a.Total}
+	out.Unreliable = a.Unreliable
 	out.Findings = []jsonFinding{}
 	out.Mutants = []jsonMutant{}
 	indexes := map[*mutate.Result]int{}

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"lightcone/internal/host/build"
 	"lightcone/internal/mutate"
 	"lightcone/internal/search/harness"
 	"lightcone/internal/search/mutant"
@@ -50,6 +51,7 @@ func (c *command) printBug(results []*mutate.Result) {
 func (c *command) replayOf(r *mutate.Result) string {
 	test, _, _ := strings.Cut(r.BugTest, "/")
 	words := []string{"go", "test", asPackage(c.Package), "-run", "^" + test + "$", "--sim.repro=" + r.Bug.Repro}
+	words = slices.Insert(words, 2, build.Flags(c.Tags, "")...)
 	return strings.Join(prose.Strings(words, harness.ShellWord), " ")
 }
 
@@ -99,6 +101,9 @@ func (c *command) printCounts(a *mutate.Audit) {
 	if caught != nil {
 		c.Say("caught by: %s", strings.Join(caught, ", "))
 	}
+	if a.Unreliable != nil {
+		c.Say("left out after failing without any change: %s", strings.Join(a.Unreliable, ", "))
+	}
 }
 
 func catcherText(by mutant.Catcher) string {
@@ -127,18 +132,28 @@ func (c *command) printFindings(a *mutate.Audit) {
 			continue
 		}
 		c.indented("   ", place(f.Example)+": "+f.Example.Change)
-		others := slices.DeleteFunc(slices.Clone(f.Others), func(r *mutate.Result) bool { return place(r) == place(f.Example) })
-		advice := adviceFor(f)
-		if len(others) > 0 {
-			advice += " Similar: " + places(others)
+		if len(f.Others) == 0 {
+			c.indented("   ", adviceFor(f))
+			continue
 		}
-		c.indented("   ", advice)
+		c.indented("   ", adviceFor(f)+" Similar:")
+		c.printChanges(f.Others)
 	}
 	rest := slices.DeleteFunc(slices.Clone(a.Results), func(r *mutate.Result) bool { return r.Verdict != mutate.Unnoticed || isShown[r] })
 	if len(rest) > 0 && !c.verbose {
-		fmt.Fprintln(c.Out)
-		c.Say("Lesser changes that went unnoticed: %s (--verbose describes them)", places(rest))
+		fmt.Fprintln(c.Out, "\nLesser changes that went unnoticed (--verbose describes their effects):")
+		c.printChanges(rest)
 	}
+}
+
+func (c *command) printChanges(results []*mutate.Result) {
+	for _, r := range slices.SortedStableFunc(slices.Values(results), byPlace) {
+		c.indented("   ", place(r)+": "+r.Change)
+	}
+}
+
+func byPlace(a, b *mutate.Result) int {
+	return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line))
 }
 
 func (c *command) indented(prefix, text string) {
@@ -185,7 +200,6 @@ func place(r *mutate.Result) string { return fmt.Sprintf("%s:%d", filepath.Base(
 // places lists the first lines of some mutants, as in "a.go:1, 5, b.go:2".
 func places(results []*mutate.Result) string {
 	const most = 20
-	byPlace := func(a, b *mutate.Result) int { return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line)) }
 	var list []string
 	last := &mutate.Mutant{}
 	for _, r := range slices.SortedFunc(slices.Values(results), byPlace) {
