@@ -163,7 +163,7 @@ func TestGoalNamesWithOneMeaning(t *testing.T) {
 	// The clients' retries hide the failover from the operations, but it takes over 1 % of these short runs.
 	const line = "sweep primary-backup --crash leader --duration 4s --seeds 5 --metric messages_per_operation --goal "
 	for goal, want := range map[string]string{
-		"availability_by_operations>98%": "availability_by_operations>98% is met",
+		"availability_by_operations>90%": "availability_by_operations>90% is met",
 		"availability>98%":               "availability_by_time>98% is missed",
 		"downtime_per_failure<1s":        "downtime_per_failure<1s is met",
 		"downtime<10ms":                  "downtime_per_failure<10ms is missed",

@@ -106,7 +106,7 @@ func changedValues(all []tables.Compared) (tested, untested int) {
 		if d.Value == 0 || math.IsNaN(d.Value) || d.Inconclusive() {
 			continue
 		}
-		if math.IsNaN(d.P) {
+		if math.IsNaN(d.P) && !d.DiffersInShape() {
 			untested++
 		} else {
 			tested++

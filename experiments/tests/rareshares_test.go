@@ -50,7 +50,8 @@ func TestFewOutagesGetAnIntervalWithANote(t *testing.T) {
 	files, err := w.ResultFiles()
 	require.NoError(t, err)
 	report := slices.IndexFunc(files, func(f result.File) bool { return f.Name == "report.md" })
-	assert.Contains(t, string(files[report].Data), "rests on the events of a few runs")
+	assert.Contains(t, string(files[report].Data), "the worst of 200 runs had")
+	assert.Contains(t, string(files[report].Data), "up to 1.5 % of all runs may be worse", "by the rule of three")
 }
 
 // singleErrors samples a sweep of 30 runs with errors in two to ten of them. A run has one error with probability p.
@@ -94,7 +95,7 @@ func TestSingleErrorsInFewRunsDecideBounds(t *testing.T) {
 				e := grid.Expectation{Value: mean, Bound: grid.AtMost, Expected: bound}
 				return grid.AgreementOf(table, 0, runs.Mean, e, grid.FalseAlarm) == result.Agrees
 			}
-			if agrees(10 * rate) {
+			if agrees(30 * rate) {
 				loose++
 			}
 			if agrees(rate / 2) {
@@ -103,7 +104,7 @@ func TestSingleErrorsInFewRunsDecideBounds(t *testing.T) {
 		}
 		slices.Sort(factors)
 		median := factors[sweeps/2]
-		t.Logf("%v errors expected: upper limit %.2f times the estimate; ten times the rate agrees in %d, half in %d", expectedErrors, median, loose, tight)
+		t.Logf("%v errors expected: upper limit %.2f times the estimate; 30 times the rate agrees in %d, half in %d", expectedErrors, median, loose, tight)
 		assert.Less(t, median, 5.0)
 		assert.GreaterOrEqual(t, loose, 90)
 		assert.LessOrEqual(t, tight, 5)

@@ -348,17 +348,23 @@ func (t *telling) common() string {
 	return t.value(e)
 }
 
+func (t *telling) byMean(a, b int) int { return cmp.Compare(t.means[a].Value, t.means[b].Value) }
+
+// extremePoints returns a point with the lowest mean, and one with the highest.
+func (t *telling) extremePoints() (low, high int) {
+	return slices.MinFunc(t.points, t.byMean), slices.MaxFunc(t.points, t.byMean)
+}
+
 // extremes names the points with the highest and the lowest mean. It leaves out what incomplete runs could overturn.
 func (t *telling) extremes() string {
-	byMean := func(a, b int) int { return cmp.Compare(t.means[a].Value, t.means[b].Value) }
 	place := func(point int) string {
 		text := t.value(t.means[point]) + ", "
-		if same := t.where(func(p int) bool { return byMean(p, point) == 0 }); len(same) > 1 {
+		if same := t.where(func(p int) bool { return t.byMean(p, point) == 0 }); len(same) > 1 {
 			return text + fmt.Sprintf("at %d of the %d points", len(same), len(t.points))
 		}
 		return text + "with " + t.settings(point, -1)
 	}
-	low, high := slices.MinFunc(t.points, byMean), slices.MaxFunc(t.points, byMean)
+	low, high := t.extremePoints()
 	switch doubt := t.doubt(t.means); {
 	case doubt == "":
 		return "the highest value is " + place(high) + "; the lowest is " + place(low)

@@ -135,6 +135,8 @@ func (t *telling) ofDowntimes(d runs.Difference) string {
 func (t *telling) unproven(c effect.Change) string {
 	var text string
 	switch d := c.Difference; {
+	case d.DiffersInShape():
+		return seedOrder(d) + ", but " + shapesDiffer(d)
 	case d.Partial:
 		text = "the difference is unknown, " + sinceMissing
 	case d.Inconclusive():
@@ -161,6 +163,13 @@ func (t *telling) unproven(c effect.Change) string {
 		return text + " (" + seedOrder(c.Difference) + ")"
 	}
 	return text
+}
+
+// shapesDiffer says why the order of the seeds is all that is known of a difference.
+func shapesDiffer(d runs.Difference) string {
+	seeds := min(d.First.N, d.Second.N)
+	return fmt.Sprintf("the runs differ in shape, and %d seeds can miss a kind of run that comes %s of the time, so the means may not differ",
+		seeds, readable.Percent(runs.UnseenShare(seeds), 2))
 }
 
 // seedOrder counts the seeds in which the second value is the higher and the lower.

@@ -190,7 +190,7 @@ func (s curveTelling) ranking() string {
 	}
 	order := c.Ascending()
 	for _, pair := range [][2]int{{low, order[1]}, {high, order[len(order)-2]}} {
-		if next := c.Planned(pair[0], pair[1]); !c.Same(pair[0], pair[1]) && !next.Significant() {
+		if next := c.Planned(pair[0], pair[1]); !c.Same(pair[0], pair[1]) && !next.Significant() && !next.DiffersInShape() {
 			text += fmt.Sprintf("; %s (%s) is not significantly different from %s", s.label(pair[1]), s.mean(pair[1]), s.label(pair[0]))
 		}
 	}

@@ -83,6 +83,9 @@ func (w *Swept) whyUndecided(g sweptGoal, point int, e runs.Estimate) string {
 	if why := w.whyGapDecidesNothing(g, point, e); why != "" {
 		return why
 	}
+	if why := w.whyBurstMayMiss(g, point); why != "" {
+		return why
+	}
 	switch {
 	case w.asksForPerfection(g.metric, b, e):
 		return "no run saw an exception, but runs cannot prove that there is none; ask for a bound such as 99.9% or 0.1%"
@@ -149,7 +152,7 @@ func (w *Swept) allowedEvents(g sweptGoal, point int, e runs.Estimate) float64 {
 		return exceptions * seeds * w.secondsPerRun(point, g.metric) / failover
 	}
 	if !w.Table.Random(point) {
-		return exceptions * cell.Whole // the events are operations
+		return exceptions * cell.Whole / w.eventSize(point, g.metric)
 	}
 	// The events are outages. The runs say too little on their length, so take that of a repair.
 	at, err := w.Sweep.cache.get(w.Sweep, point)

@@ -35,6 +35,7 @@ func (w *Swept) checkDamage(f *goal.Finding, g sweptGoal, point int, e runs.Esti
 	}
 	switch {
 	case name == meter.StaleName && noneSeen && w.isLinearizableAt(point): // a stale read would violate the check
+		f.Caveat = ""
 		f.Judgment = goal.Met
 		f.Why = ""
 	case name == meter.StaleName && noneSeen && wantsNone && e.N >= runs.FewEqual:

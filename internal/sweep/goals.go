@@ -156,6 +156,9 @@ func (w *Swept) proposalsOf(g sweptGoal) (proposals []goal.Proposal, err error) 
 			Basis:    w.basis(g, p, x.Value),
 			Distance: b.Distance(x.Value.Value),
 		}
+		if f.Judgment == goal.Met {
+			f.Caveat = w.breakEven(g, p)
+		}
 		if f.Judgment == goal.Undecided && w.rulesOutUnseenOutages(g, p, x.Value) {
 			f.Judgment = goal.Met
 		}
@@ -209,6 +212,8 @@ func (w *Swept) judgment(x grid.Expectation, metric int, b goal.Bound) goal.Judg
 		return goal.Met // the comparison has allowed for unseen events, or the goal is that there are none
 	case e.Known():
 		return goal.Undecided
+	case e.N >= runs.FewEqual && w.isDecidedByBursts(x.Point, metric):
+		return goal.Met // one run has all the exceptions, and the comparison has allowed for a larger burst
 	}
 	// Without an interval, only the cautious test can rule out the other side.
 	other := runs.Range{Low: math.Inf(-1), High: b.Limit}

@@ -231,6 +231,8 @@ func (w *Swept) differenceGrid(list []Difference, unit document.Unit) *report.Gr
 // direction says which way a difference goes, or why that is unknown.
 func direction(d runs.Difference) string {
 	switch {
+	case d.DiffersInShape():
+		return seedOrder(d) + "; the runs differ in shape"
 	case !d.Significant() && d.Ordered(1-runs.Confidence):
 		return seedOrder(d)
 	case d.Rare:

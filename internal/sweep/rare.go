@@ -120,10 +120,7 @@ func (w *Swept) metricNotes() []caveats.Note {
 			notes = append(notes, caveats.New(caveats.Ordinary, name+" "+t.verb("have")+" too few events for a confidence interval"+w.where(few)).
 				More("; use more seeds or longer runs.").About(caveats.NoInterval))
 		}
-		if few := t.where(func(p int) bool { return t.means[p].Reason == runs.ReasonFewEvents && t.means[p].Known() }); len(few) > 0 {
-			notes = append(notes, caveats.New(caveats.Ordinary, "The confidence interval of "+t.name+" rests on the events of a few runs"+w.where(few)).
-				More(", and does not allow for a rare, much larger one; use more seeds or longer runs."))
-		}
+		notes = append(notes, t.worstRunNote()...)
 		if assumed := t.where(func(p int) bool { return t.means[p].LightTail }); len(assumed) > 0 && len(all) > 1 {
 			notes = append(notes, caveats.New(caveats.Ordinary, "The upper limit of "+t.name+" assumes a light tail"+w.where(assumed)+"."))
 		}

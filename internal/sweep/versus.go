@@ -308,6 +308,10 @@ func (w *Swept) addConclusions(c *Comparison, metrics []int) {
 			continue // the table says it all
 		}
 		if len(lowest) == 0 {
+			if sentence := t.rankedBySeeds(); sentence != "" {
+				c.conclude(sentence)
+				continue
+			}
 			unsettled = append(unsettled, t.name)
 			c.answer = cmp.Or(c.answer, "The runs show no clear difference in "+t.name+".")
 			continue
@@ -338,14 +342,16 @@ func (t *telling) ends() (lowest, highest []int) {
 	if len(t.points) < 2 {
 		return nil, nil
 	}
-	pairs := len(t.points) * (len(t.points) - 1) / 2
-	alpha := (1 - runs.Confidence) / float64(pairs)
+	alpha := t.alphaOfPair()
 	isBelow := func(a, b int) bool {
 		// Paired seeds can prove a difference that is too small to see in the table.
 		if t.means[b].Value-t.means[a].Value <= t.negligible(t.means[a].Value) {
 			return false
 		}
-		d := t.w.Table.Groups(t.metric, [][]int{{a}, {b}}).Difference(0, 1)
+		d := t.between(a, b)
+		if d.DiffersInShape() { // a ranking would be a claim about the means
+			return false
+		}
 		if !d.Known() { // as with lower bounds; the seeds may still all agree
 			return d.Ordered(alpha) && d.Lower == 0
 		}
@@ -355,8 +361,7 @@ func (t *telling) ends() (lowest, highest []int) {
 		}
 		return d.Significant() && d.P < alpha && d.Value > 0
 	}
-	byMean := func(a, b int) int { return cmp.Compare(t.means[a].Value, t.means[b].Value) }
-	low, high := slices.MinFunc(t.points, byMean), slices.MaxFunc(t.points, byMean)
+	low, high := t.extremePoints()
 	if !isBelow(low, high) {
 		return nil, nil
 	}
@@ -365,6 +370,27 @@ func (t *telling) ends() (lowest, highest []int) {
 		return !isBelow(p, high) && !slices.ContainsFunc(lowest, func(q int) bool { return !isBelow(q, p) })
 	})
 	return lowest, highest
+}
+
+// alphaOfPair returns the significance level of one of all pairs of points.
+func (t *telling) alphaOfPair() float64 {
+	pairs := len(t.points) * (len(t.points) - 1) / 2
+	return (1 - runs.Confidence) / float64(pairs)
+}
+
+func (t *telling) between(a, b int) runs.Difference {
+	return t.w.Table.Groups(t.metric, [][]int{{a}, {b}}).Difference(0, 1)
+}
+
+// rankedBySeeds compares the extremes seed by seed if their runs differ in shape. Otherwise it returns "".
+func (t *telling) rankedBySeeds() string {
+	low, high := t.extremePoints()
+	d := t.between(low, high)
+	if !d.DiffersInShape() || !d.Ordered(t.alphaOfPair()) {
+		return ""
+	}
+	return fmt.Sprintf("With %s, compared with %s, %s %s %s, but %s.",
+		t.w.caseName(high), t.w.caseName(low), t.name, t.verb("are"), seedOrder(d), shapesDiffer(d))
 }
 
 // ranked words the result of ends.

@@ -53,8 +53,40 @@ func (s Sums) exceptions() Sums {
 func (s Sums) gammaInterval(level float64) Estimate {
 	part, whole := s.total()
 	ratio := part / whole
+	variance, excess := s.scatter(level)
+	if part == 0 || variance == 0 {
+		return none(ratio, level, len(s.Part), fewEvents)
+	}
+	// With two or three runs, the variance can be so large that the quantile collapses toward 0. Markov's inequality
+	// gives a lower limit for any distribution.
+	tail := (1 - level) / 2
+	low := max(gammaQuantile(tail, part, variance), float64(tail*part))
+	high := s.gammaLimit(variance, excess, level)
+	return Estimate{Value: ratio, Low: low / whole, High: high, Level: level, N: len(s.Part), Method: gammaMethod}
+}
+
+// LimitWithBurst returns the upper end of the gamma interval of Part over Whole, allowing for one more run whose Part
+// is burst. Unlike [Sums.Skewed], it needs no event: without any, the limit at level 0.95 is 3.69 bursts over the sum of
+// Whole. The burst must be positive, and no term may be negative.
+func (s Sums) LimitWithBurst(burst, level float64) float64 {
+	checkLevel("Sums", level)
+	variance, _ := s.scatter(level)
+	if s.constant() { // the runs show no variance, so each counts as one Poisson event of its size
+		variance = 0
+		for _, x := range s.Part {
+			variance += float64(x * x)
+		}
+	}
+	return s.gammaLimit(variance, burst, level)
+}
+
+// scatter returns the variance of the sum of Part, and the most by which a run exceeds its share of that sum. Both are 0
+// with fewer than two runs.
+func (s Sums) scatter(level float64) (variance, excess float64) {
+	part, whole := s.total()
+	ratio := part / whole
 	var runs int
-	var squares, excess float64
+	var squares float64
 	for i := range s.Part {
 		if s.Part[i] == 0 && s.Whole[i] == 0 {
 			continue // a run that observed nothing adds no degree of freedom
@@ -64,27 +96,25 @@ func (s Sums) gammaInterval(level float64) Estimate {
 		squares += float64(residual * residual)
 		excess = max(excess, residual)
 	}
-	if runs < 2 || part == 0 || squares == 0 {
-		return none(ratio, level, len(s.Part), fewEvents)
+	if runs < 2 {
+		return 0, 0
 	}
 	bessel := float64(runs) / float64(runs-1)
-	z := normalQuantile(level)
-	widening := studentQuantile(level, runs-1) / z // the variance is itself an estimate
-	variance := float64(squares * bessel * widening * widening)
-	worst := float64(excess * bessel)
+	widening := studentQuantile(level, runs-1) / normalQuantile(level) // the variance is itself an estimate
+	return float64(squares * bessel * widening * widening), float64(excess * bessel)
+}
 
+// gammaLimit returns the upper limit of the ratio, given the variance of the sum of Part and the size of one more event.
+func (s Sums) gammaLimit(variance, burst, level float64) float64 {
+	part, whole := s.total()
 	tail := (1 - level) / 2
-	low := gammaQuantile(tail, part, variance)
-	high := gammaQuantile(1-tail, part+worst, variance+float64(worst*worst))
-
-	// With two or three runs, the variance can be so large that both quantiles collapse toward 0. Markov's inequality
-	// gives a lower limit for any distribution, and the upper limit must at least be Student's.
-	low = max(low, float64(tail*part))
-	high = max(high, part+float64(z*math.Sqrt(variance)))
+	high := gammaQuantile(1-tail, part+burst, variance+float64(burst*burst))
+	// A very large variance makes this quantile collapse toward 0 too, so the limit must at least be Student's.
+	high = max(high, part+float64(normalQuantile(level)*math.Sqrt(variance)))
 	if s.Share {
 		high = min(high, whole)
 	}
-	return Estimate{Value: ratio, Low: low / whole, High: high / whole, Level: level, N: len(s.Part), Method: gammaMethod}
+	return high / whole
 }
 
 // gammaQuantile returns the p-quantile of the gamma distribution with a mean and a variance.

@@ -17,7 +17,7 @@ import (
 // Finding describes whether a difference is significant, and how many runs have no exact value.
 func (p Painter) Finding(d *tables.Compared) string {
 	text := p.significance(d)
-	if !d.Significant() && d.Ordered(1-tables.Confidence) {
+	if d.Paired && !d.Significant() && d.Ordered(1-tables.Confidence) {
 		text += fmt.Sprintf(", higher in %d seeds and lower in %d", d.Higher, d.Lower)
 	}
 	if n := d.First.Bounds + d.Second.Bounds; n > 0 && (d.First.Above || d.Second.Above) && !d.First.TooShort && !d.Second.TooShort {
@@ -31,6 +31,10 @@ func (p Painter) Finding(d *tables.Compared) string {
 
 func (p Painter) significance(d *tables.Compared) string {
 	switch {
+	case d.DiffersInShape() && d.Holds:
+		return p.Paint(Red, "differs in shape")
+	case d.DiffersInShape():
+		return p.Paint(Yellow, "perhaps in shape")
 	case d.Holds:
 		return p.Paint(Red, "differs")
 	case d.Significant():

@@ -268,7 +268,7 @@ func falseClaims() []group {
 	}
 	return []group{
 		{name: "light tails, counts and downtime", designs: ordinary, counted: either, limit: percents{8, 8, 8}},
-		{name: "heavy tails", designs: tails, counted: either, limit: percents{18, 18, 18}},
+		{name: "heavy tails", designs: tails, counted: either, limit: percents{6, 6, 6}},
 		{name: "half of the runs collapse", designs: collapses, counted: either, limit: percents{14, 14, 14}},
 		{name: "equal means, other shapes", designs: shapes, counted: means, limit: percents{14, 14, 14}},
 		{name: "equal means, light against heavy", designs: []design{lopsided}, counted: means, limit: percents{20, 20, 20}},

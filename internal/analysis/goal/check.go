@@ -136,7 +136,7 @@ func (p Proposal) byWorstRun(g Goal) Finding {
 	f.Basis = ""
 	if worst.Value > 0 {
 		f.Value += " in the worst run (" + joined(k.Name, fmt.Sprint("seed ", worst.Seed)) + ")"
-		f.caveat = "more seeds may find a worse one"
+		f.Caveat = "more seeds may find a worse one"
 	} else {
 		f.Value += " in every run"
 	}

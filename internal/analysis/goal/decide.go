@@ -20,10 +20,10 @@ type Finding struct {
 	Subject string `json:"-"`
 	// Basis says how the value sums up the runs: [OnAverage] or [Pooled]. It is empty if Subject or Value says so.
 	Basis string `json:"-"`
+	// Caveat is a clause that qualifies a goal that is met.
+	Caveat string `json:"-"`
 
-	// Only the judge sets these.
-	isObjection bool   // Why overrules the value, and so comes first
-	caveat      string // a clause that qualifies a goal that is met
+	isObjection bool // Why overrules the value, and so comes first; only the judge sets it
 }
 
 // The values of Finding.Basis.
@@ -182,8 +182,8 @@ func (p Point) describe(goals []Goal) string {
 			fact = f.Why + ". Apart from that, " + fact
 		case f.Judgment != Met && f.Why != "":
 			fact += "; " + f.Why
-		case f.Judgment == Met && f.caveat != "":
-			fact += "; " + f.caveat
+		case f.Judgment == Met && f.Caveat != "":
+			fact += "; " + f.Caveat
 		}
 		facts = append(facts, fact)
 	}

@@ -6,6 +6,9 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	"gonum.org/v1/gonum/stat/distuv"
+
+	"lightcone/sim/measure"
 )
 
 // The upper 95% confidence limits of a Poisson mean: half the 97.5% quantile of chi-squared with 2, 4 and 6
@@ -15,6 +18,10 @@ const (
 	limitOfOne  = 5.572
 	limitOfTwo  = 7.225
 )
+
+// limitOfOneAndTen is Fay and Feuer's limit for one event and an allowance of ten: the gamma distribution has the mean 1+10
+// and the variance 1+100.
+var limitOfOneAndTen = distuv.Gamma{Alpha: 11 * 11 / 101.0, Beta: 11 / 101.0}.Quantile(0.975)
 
 // errorTables returns the shares of failed and of successful operations. The runs beyond errors have no error.
 func errorTables(operations, errors []float64) (failures, successes *Table) {
@@ -46,16 +53,18 @@ func TestBurstsOfErrorsDoNotConfirmATightBound(t *testing.T) {
 		operations, errors []float64
 		tightest           float64
 	}{
-		{"no error", times(25, 400), nil, limitOfNone / 10_000},
-		{"one error", times(25, 400), []float64{1}, limitOfOne / 10_000},
-		{"one burst", times(25, 400), []float64{10}, 10 * limitOfOne / 10_000},
-		{"a burst longer than the mean run", append(times(1, 1000), times(24, 10)...), []float64{100}, 100 * limitOfOne / 1240},
-		{"a burst in one of three runs", times(3, 400), []float64{10}, 10 * limitOfOne / 1200},
+		// The allowance is one more run with ten errors, or with ten times those of the worst run.
+		{"no error", times(25, 400), nil, 10 * limitOfNone / 10_000},
+		{"runs of fewer operations than the allowance", times(25, 4), nil, limitOfNone / 25},
+		{"one error", times(25, 400), []float64{1}, limitOfOneAndTen / 10_000},
+		{"one burst", times(25, 400), []float64{10}, 10 * limitOfOneAndTen / 10_000},
+		{"a burst of a whole run", times(25, 400), []float64{400}, limitOfOne / 25},
+		{"the only run", times(1, 400), []float64{10}, 10 * limitOfOne / 400},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			failures, successes := errorTables(c.operations, c.errors)
-			tight := 0.99 * c.tightest
-			loose := 1.01 * c.tightest
+			tight := 0.97 * c.tightest
+			loose := 1.03 * c.tightest
 			require.False(t, failures.Confirms(0, 0, Mean, noMoreThan(tight)))
 			require.True(t, failures.Confirms(0, 0, Mean, noMoreThan(loose)))
 			require.False(t, successes.Confirms(0, 0, Mean, noLessThan(1-tight)))
@@ -71,8 +80,8 @@ func TestBurstAmongSingleErrorsCountsAsOneEvent(t *testing.T) {
 		failures, successes := errorTables(slices.Repeat([]float64{10_000}, 100), append(slices.Repeat([]float64{1}, singles), 5000))
 		require.InEpsilon(t, limit, failures.Estimate(0, 0, Mean, Confidence).High, 0.02)
 		require.InEpsilon(t, limit, 1-successes.Estimate(0, 0, Mean, Confidence).Low, 0.02)
-		require.False(t, failures.Confirms(0, 0, Mean, noMoreThan(0.75*limit)))
-		require.True(t, failures.Confirms(0, 0, Mean, noMoreThan(limit)))
+		isRare := singles < 75
+		require.Equal(t, !isRare, failures.Confirms(0, 0, Mean, noMoreThan(limit)))
 	}
 }
 
@@ -117,6 +126,44 @@ func TestWideIntervalStillAppliesToExpectations(t *testing.T) {
 
 	small, _ := errorTables(operations, []float64{2, 2})
 	const limit = 2 * limitOfTwo / 10_000
-	require.False(t, small.Confirms(0, 0, Mean, noMoreThan(0.75*limit)))
-	require.True(t, small.Confirms(0, 0, Mean, noMoreThan(limit)))
+	require.InEpsilon(t, limit, small.Estimate(0, 0, Mean, Confidence).High, 0.03)
+	require.False(t, small.Confirms(0, 0, Mean, noMoreThan(limit)))
+	require.True(t, small.Confirms(0, 0, Mean, noMoreThan(burstFactor*limit)))
+}
+
+// Without errors, the limit is 3.689 bursts, so a bound of 1 % of 30,000 operations has room for a burst of 300/3.689.
+func TestBreakEvenIsTheLargestBurstWithinABound(t *testing.T) {
+	failures, successes := errorTables(slices.Repeat([]float64{1000}, 30), nil)
+	for table, bound := range map[*Table]Range{failures: noMoreThan(0.01), successes: noLessThan(0.99)} {
+		bursts, isRare := table.RareShare(0, 0)
+		require.True(t, isRare)
+		burst, ok := bursts.BreakEven(bound)
+		require.True(t, ok)
+		require.InEpsilon(t, 300/limitOfNone, burst, 0.001)
+	}
+	bursts, _ := failures.RareShare(0, 0)
+	_, ok := bursts.BreakEven(noMoreThan(0.5))
+	require.False(t, ok, "the bound has room for a run that fails throughout")
+	_, ok = bursts.BreakEven(noMoreThan(0.001))
+	require.False(t, ok, "the bound has no room for the allowance")
+}
+
+func TestAvailabilityAndNinesAllowForTheSameOutage(t *testing.T) {
+	availability := outageTable(outages(15, 30, 1))
+	nines := outageTable(outages(15, 30, 1))
+	nines.Kinds[0] = measure.KindNines
+	for i := range nines.Rows {
+		r := &nines.Rows[i]
+		r.Parts[0] = runSeconds - r.Parts[0]
+		r.Values[0] = math.NaN()
+		if r.Parts[0] > 0 {
+			r.Values[0] = -math.Log10(r.Parts[0] / runSeconds)
+		}
+	}
+	// The runs were down for 15 s. An outage of 11 s raises the limit to about 60 s.
+	for seconds, want := range map[float64]bool{40: false, 80: true} {
+		down := seconds / 30 / runSeconds
+		require.Equal(t, want, availability.Confirms(0, 0, Mean, noLessThan(1-down)), seconds)
+		require.Equal(t, want, nines.Confirms(0, 0, Mean, noLessThan(-math.Log10(down))), seconds)
+	}
 }

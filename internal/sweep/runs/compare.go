@@ -320,8 +320,8 @@ func (c *Comparison) Correct() {
 
 // evidence returns the p-value of the means or, if they cannot be compared, that of a significant order of the seeds.
 func (d *Difference) evidence() float64 {
-	if math.IsNaN(d.P) && d.Higher+d.Lower > 0 && d.Ordered(1-Confidence) {
-		return orderPenalty * d.OrderP
+	if math.IsNaN(d.P) && (d.Higher+d.Lower > 0 || d.DiffersInShape()) && d.Ordered(1-Confidence) {
+		return d.orderEvidence()
 	}
 	return d.P
 }

@@ -20,6 +20,8 @@ const (
 // Confirms reports whether the runs of a point can tell an expected range from one that is far off. Without that, the
 // range may not be refuted, but neither is it confirmed.
 //
+// A bound on a rare share must have room for a larger burst than any run had. See [Bursts].
+//
 // A claim that an event never happens needs no number of events, since one would refute it. See [Range.Never].
 func (t *Table) Confirms(point, metric int, s Statistic, expected Range) bool {
 	share := t.Kind(metric).IsShare() || s == Nonzero
@@ -33,6 +35,11 @@ func (t *Table) Confirms(point, metric int, s Statistic, expected Range) bool {
 	}
 	e := t.Estimate(point, metric, s, Confidence)
 	isEventless := isMean && t.Eventless(point, metric)
+	if s == Mean && expected.isBound() && !expected.Never(share) {
+		if bursts, isRare := t.RareShare(point, metric); isRare && !bursts.Allows(expected) {
+			return false
+		}
+	}
 	switch {
 	case s == SD: // it has no interval
 		unseen := math.Sqrt(reliability.Rate(0, float64(max(e.N, 1)), Confidence).High) // of a count that is rarely one more
@@ -65,20 +72,16 @@ func (t *Table) Confirms(point, metric int, s Statistic, expected Range) bool {
 	return wide.Low <= e.Low && e.High <= wide.High
 }
 
-// outageMargin is the factor by which the exceptions of a share may exceed their upper confidence limit, if a few
-// outages are all that the runs saw.
-const outageMargin = 10
-
 // allowsLongerOutages reports whether a range still contains the interval of a share, or of a number of nines, if its
-// exceptions grow by outageMargin.
+// exceptions grow by burstFactor. A few outages say so little that all of them may be too short, and not just the worst.
 func (t *Table) allowsLongerOutages(metric int, e Estimate, expected Range) bool {
 	switch {
 	case t.isNines(metric):
-		e.Low -= math.Log10(outageMargin)
+		e.Low -= math.Log10(burstFactor)
 	case t.exceptionsLower(metric, e.Value):
-		e.Low = 1 - float64(outageMargin*(1-e.Low))
+		e.Low = 1 - float64(burstFactor*(1-e.Low))
 	default:
-		e.High *= outageMargin
+		e.High *= burstFactor
 	}
 	return expected.Low <= e.Low && e.High <= expected.High
 }
@@ -121,40 +124,20 @@ func (t *Table) Contradicts(point, metric int, expected Range) bool {
 }
 
 // unseenRange returns the true values that runs with few events, or none, leave plausible. Under random faults,
-// exceptions come in clusters, so each run is one trial. Otherwise a share of operations is counted in bursts.
+// exceptions come in clusters, so each run is one trial. Otherwise a share allows for one more burst.
 func (t *Table) unseenRange(point, metric int, s Statistic, value float64, share bool) (low, high float64) {
-	var events int
-	var trials float64
-	ofOperations := s == Mean && t.Ratio(point, metric) && t.Kind(metric) != measure.KindTimeShare
-	if ofOperations && !t.Random(point) {
-		events, trials = t.sums(point, metric).inBursts()
-	} else {
-		var runs int
-		events, runs = t.eventRuns(point, metric)
-		trials = float64(runs)
-		if s == Nonzero { // a run without a value counts too
-			trials = float64(len(t.At(point)))
-		}
+	events, trials := t.eventRuns(point, metric)
+	if s == Nonzero { // a run without a value counts too
+		trials = len(t.At(point))
 	}
-	most := reliability.Rate(events, trials, Confidence).High
+	most := reliability.Rate(events, float64(trials), Confidence).High
+	if b, ok := t.bursts(point, metric); ok && s == Mean && !t.Random(point) {
+		most = b.Limit()
+	}
 	if share && value > 0.5 {
 		return 1 - most, 1
 	}
 	return 0, most
-}
-
-// inBursts returns the exceptions to a share's usual outcome and all its operations, each divided by the largest burst.
-// A burst is the exceptions of one run. They may have a single cause, such as a full queue, so they are not independent.
-func (s sums) inBursts() (events int, trials float64) {
-	burst := 1.0
-	total := 0.0
-	for _, exceptions := range s.exceptions() {
-		burst = max(burst, exceptions)
-		total += max(0, exceptions) // a user's metric may have any values
-	}
-	_, operations := s.total()
-	operations = max(operations, float64(len(s.Part))) // each run is at least one trial
-	return int(math.Ceil(total/burst - rounding)), operations / burst
 }
 
 // widened extends a range by the factor within which it counts as confirmed. For a share, that applies to the odds.

@@ -42,6 +42,7 @@ func contrast(a, b sample) Difference {
 		d.withholdForFewEvents()
 	}
 	d.censor()
+	d.withholdForShapes(a, b)
 	return d
 }
 

@@ -22,7 +22,7 @@ type Difference struct {
 	Missing       int      // runs that have no value
 
 	untested  bool    // incomplete runs could overturn the difference
-	observedP float64 // if untested: the p-value of the values as they were observed
+	observedP float64 // if untested, or if the runs differ in shape: the p-value of the values as they were observed
 
 	// Gain is the variance of the unpaired difference divided by that of the paired difference, which is the factor by
 	// which common seeds reduce the number of runs needed. A value below 1 means that pairing lost precision. Gain is
@@ -70,7 +70,15 @@ const orderPenalty = 5
 
 // Ordered reports whether one side is the greater in significantly more seeds, at the significance level alpha. That is
 // weaker than a difference between the means, and can hold where the means cannot be compared.
-func (d *Difference) Ordered(alpha float64) bool { return orderPenalty*d.OrderP < alpha }
+func (d *Difference) Ordered(alpha float64) bool { return d.orderEvidence() < alpha }
+
+// orderEvidence returns the p-value of the claim that a typical run of one side is the greater.
+func (d *Difference) orderEvidence() float64 {
+	if d.DiffersInShape() { // the t test is wrong about such means, but right about the typical run
+		return min(d.observedP, orderPenalty*d.OrderP)
+	}
+	return orderPenalty * d.OrderP
+}
 
 // Difference returns the difference in a metric's mean between two points, paired by seed. Runs with the same seed get
 // the same random faults and delays, so much of the noise cancels.

@@ -33,7 +33,7 @@ func TestUnitsChangeNoInterval(t *testing.T) {
 		}
 	}
 	want := rowsOf("of operations", 0.9, 1, 0.99, 0.97).Estimate(0, 0, Mean, Confidence)
-	require.Equal(t, 1.0, want.High)
+	require.Equal(t, "ratio of sums, gamma", want.Method)
 	require.Equal(t, want, rowsOf("fraction", 0.9, 1, 0.99, 0.97).Estimate(0, 0, Mean, Confidence))
 }
 

@@ -57,8 +57,10 @@ func (t *Table) allowForRareEvents(e Estimate, point, metric int) Estimate {
 	shares, isShare := t.shareSums(point, metric)
 	hasGamma := isShare && events >= 2 && e.Error > 0
 	mostLackOne := events > 0 && isFewRuns(float64(events)/float64(all))
-	isRareShare := hasGamma && (3*events <= all || !e.Known() || shares.isConcentrated())
-	if !t.Random(point) && !mostLackOne && !isRareShare {
+	if !t.Random(point) && !mostLackOne {
+		if hasGamma {
+			e.useGamma(shares, events, e.Level)
+		}
 		if isShare && events == 1 && all > 1 && !e.Known() {
 			e.Reason = ReasonFewEvents
 		}
@@ -79,13 +81,12 @@ func (t *Table) allowForRareEvents(e Estimate, point, metric int) Estimate {
 	case events == 0:
 		e.Rare = true
 		e.dropInterval(ReasonNoEvent)
-	case hasGamma && events == all && e.Known() && !shares.isConcentrated():
-		e.allowForSkew(shares, events) // events in every run are not rare, so the usual interval counts too
 	case hasGamma:
-		gamma := shares.Skewed(events, e.Level)
-		e.Low = gamma.Low
-		e.High = gamma.High
-		e.Method = gamma.Method
+		level := e.Level
+		if events == all {
+			level = e.levelForSkew()
+		}
+		e.useGamma(shares, events, level)
 		if t.Random(point) && mayMissLongOutages(events, all) {
 			e.Reason = ReasonFewEvents
 		}
@@ -100,15 +101,27 @@ func (t *Table) allowForRareEvents(e Estimate, point, metric int) Estimate {
 	return e
 }
 
+// useGamma replaces the interval of a share with the gamma interval.
+func (e *Estimate) useGamma(s sums, events int, level float64) {
+	gamma := s.Skewed(events, level)
+	e.Low = gamma.Low
+	e.High = gamma.High
+	e.Method = gamma.Method
+}
+
 // allowForSkew widens the usual interval of a ratio to include the gamma interval.
 func (e *Estimate) allowForSkew(s sums, events int) {
-	level := e.Level
-	if e.N < fewestEvents {
-		// So few runs cannot show their skew. Without this, three Weibull lifetimes of shape 0.7 fail the calibration.
-		level = (1 + level) / 2
-	}
-	gamma := s.Skewed(events, level)
+	gamma := s.Skewed(events, e.levelForSkew())
 	e.widen(gamma.Low, gamma.High, ", longer for skew, conservative")
+}
+
+// levelForSkew returns the level of a gamma interval over random events. Very few runs cannot show their skew, and get
+// a higher one. Without that, three Weibull lifetimes of shape 0.7 fail the calibration.
+func (e *Estimate) levelForSkew() float64 {
+	if e.N < fewestEvents {
+		return (1 + e.Level) / 2
+	}
+	return e.Level
 }
 
 // mayMissLongOutages reports whether random faults caused an event in so few runs that a rarer and much larger kind of
@@ -135,30 +148,6 @@ func (t *Table) shareSums(point, metric int) (s sums, ok bool) {
 	s.Whole = slices.Repeat([]float64{1}, len(s.Part))
 	s.Share = true
 	return s, kind.IsShare() && s.shares() && !t.coin(metric)
-}
-
-// exceptions returns, for each run, the exceptions to a share's usual outcome.
-func (s sums) exceptions() []float64 {
-	if !s.Share || s.Nines || !(s.Value() > 0.5) {
-		return s.Part
-	}
-	rest := make([]float64, len(s.Part))
-	for i := range rest {
-		rest[i] = s.Whole[i] - s.Part[i]
-	}
-	return rest
-}
-
-// isConcentrated reports whether one or two of many runs have nearly all exceptions of a share. Leaving out such a run
-// changes the log odds so much that the jackknife's interval is useless.
-func (s sums) isConcentrated() bool {
-	var total, squares float64
-	for _, x := range s.exceptions() {
-		total += x
-		squares += float64(x * x)
-	}
-	effectiveRuns := total * total / squares // Kish's effective sample size
-	return effectiveRuns < 3 && isFewRuns(effectiveRuns/float64(len(s.Part)))
 }
 
 // isCount reports whether a metric counts events in each run.

@@ -65,7 +65,15 @@ func TestEnoughOutagesCertifyAvailability(t *testing.T) {
 		table := outageTable(downtimes)
 		e := table.Estimate(0, 0, Mean, Confidence)
 		require.Empty(t, e.Reason)
-		require.True(t, table.Confirms(0, 0, Mean, noLessThan(1-3*(1-e.Value))))
+		require.True(t, table.Confirms(0, 0, Mean, noLessThan(1-9*(1-e.Value))))
+	}
+}
+
+func TestOutagesInNearlyAllRunsNeedNoAllowance(t *testing.T) {
+	for some, want := range map[int]bool{7: false, 8: true} {
+		table := outageTable(outages(some, 10, 0.1))
+		downtime := 1 - table.Estimate(0, 0, Mean, Confidence).Value
+		require.Equal(t, want, table.Confirms(0, 0, Mean, noLessThan(1-3*downtime)), some)
 	}
 }
 
@@ -137,40 +145,5 @@ func TestEstimateGivesTheReasonForItsUncertainty(t *testing.T) {
 			continue
 		}
 		require.Contains(t, string(text), `"reason":"`+string(c.want)+`"`, name)
-	}
-}
-
-// The figures are in README.md.
-func TestRareSharesAreCovered(t *testing.T) {
-	long.Only(t, "9,000 synthetic sweeps")
-	const n, operations, sweeps = 30, 100_000, 1000
-	r := rand.New(rand.NewPCG(1, 2))
-	for _, burst := range []struct {
-		name  string
-		mean  float64
-		size  func() float64
-		least float64
-	}{
-		{"single", 1, func() float64 { return 1 }, 0.93},
-		{"exponential", 20, func() float64 { return 20 * r.ExpFloat64() }, 0.88},
-		{"one in 20 is 100 times as large", 5.95, func() float64 { return 1 + 99*indicator(r.IntN(20) == 0) }, 0.15},
-	} {
-		for _, bursts := range []float64{2, 5, 10} {
-			truth := bursts * burst.mean / n / operations
-			var printed, covered float64
-			for printed < sweeps {
-				errors := make([]float64, n)
-				for range int(distuv.Poisson{Lambda: bursts, Src: r}.Rand()) {
-					errors[r.IntN(n)] += burst.size()
-				}
-				table, _ := errorTables(slices.Repeat([]float64{operations}, n), errors)
-				if e := table.Estimate(0, 0, Mean, Confidence); e.Known() && e.Value > 0 {
-					printed++
-					covered += indicator(e.Low <= truth && truth <= e.High)
-				}
-			}
-			t.Logf("%s, %v bursts: %.1f %%", burst.name, bursts, 100*covered/printed)
-			require.GreaterOrEqual(t, covered/printed, burst.least)
-		}
 	}
 }

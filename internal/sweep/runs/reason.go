@@ -18,6 +18,7 @@ const (
 	ReasonShortRuns     Reason = "short_runs"     // see Estimate.TooShort
 	ReasonLowerBounds   Reason = "lower_bounds"   // some values are lower bounds
 	ReasonMissingValues Reason = "missing_values" // see Estimate.Partial
+	ReasonShapes        Reason = "shapes"         // the runs of two settings differ in shape, so their means are not compared
 	ReasonLightTail     Reason = "light_tail"     // see Estimate.LightTail
 )
 
@@ -30,6 +31,8 @@ func (r Reason) method() string {
 		return "none: too few events"
 	case ReasonLowerBounds:
 		return "none: some values are lower bounds"
+	case ReasonShapes:
+		return "none: the runs differ in shape"
 	case ReasonMissingValues:
 		return "none: some runs have no value"
 	}

@@ -182,7 +182,7 @@ func (t *Table) cautiousInterval(point, measure int, s Statistic, shown Estimate
 		return e.Low, e.High
 	case s == Mean && t.Ratio(point, measure):
 		e := t.sums(point, measure).Cautious(level)
-		if shown.Events > 0 && shown.Known() {
+		if shown.Known() && (shown.Events > 0 || t.Kind(measure).IsShare()) {
 			return min(e.Low, shown.Low), max(e.High, shown.High)
 		}
 		return e.Low, e.High

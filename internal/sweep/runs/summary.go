@@ -31,8 +31,8 @@ type Cell struct {
 // of the samples of all runs (see Pooled); if the table lacks the samples, Method starts with UnpooledMethod.
 //
 // Under random faults, a mean duration comes from survival analysis of all intervals, and is a lower confidence bound if
-// the runs are TooShort. A mean that rests on too few events is Rare, and has no interval. A rare share has the gamma
-// interval of [reliability.Sums.Skewed] once two runs have an event.
+// the runs are TooShort. A mean that rests on too few events is Rare, and has no interval. A share has the gamma
+// interval of [reliability.Sums.Skewed] once two runs have an exception.
 //
 // Fewer than FewEqual runs with the same value give no interval, because the next run may well differ, unless they are
 // Certain. Values that differ by less than a millionth count as the same. If a metric is never negative in the table,
