@@ -13,8 +13,8 @@ import (
 // Mathematical Statistics 27, 1956).
 const burstFactor = 10
 
-// rareWithin is the greatest share of the runs that may have exceptions if these are to count as rare. With one half,
-// 30 runs meet a goal of half the truth in a fifth of the sweeps, if there are 30 bursts and one in 20 is 100 times as large.
+// rareWithin is the greatest share of the runs that may have exceptions if these are to count as rare. If one burst in
+// 20 is far larger, 30 bursts lack it in a fifth of the sweeps, although they strike most of 30 runs. So one half is too little.
 const rareWithin = 0.75
 
 // UnseenShare returns the share of all possible runs that may be worse than each of n runs, with 95 % confidence.
