@@ -268,12 +268,12 @@ func falseClaims() []group {
 	}
 	return []group{
 		{name: "light tails, counts and downtime", designs: ordinary, counted: either, limit: percents{8, 8, 8}},
-		{name: "heavy tails", designs: tails, counted: either, limit: percents{18, 18, 18}},
+		{name: "heavy tails", designs: tails, counted: either, limit: percents{6, 6, 6}},
 		{name: "half of the runs collapse", designs: collapses, counted: either, limit: percents{14, 14, 14}},
-		{name: "equal means, other shapes", designs: shapes, counted: means, limit: percents{14, 14, 14}},
-		{name: "equal means, light against heavy", designs: []design{lopsided}, counted: means, limit: percents{20, 20, 20}},
+		{name: "equal means, other shapes", designs: shapes, counted: means, limit: percents{9, 9, 9}},
+		{name: "equal means, light against heavy", designs: []design{lopsided}, counted: means, limit: percents{12, 5, 5}},
 		{name: "a single series, light tails", designs: severalFactors(ordinary), counted: func(c claims) bool { return c.series }, limit: percents{8, 8, 8}},
-		{name: "a single series, heavy tails", designs: severalFactors(tails), counted: func(c claims) bool { return c.series }, limit: percents{18, 18, 18}},
+		{name: "a single series, heavy tails", designs: severalFactors(tails), counted: func(c claims) bool { return c.series }, limit: percents{8, 8, 8}},
 		{name: "a single series, collapses", designs: severalFactors(collapses), counted: func(c claims) bool { return c.series }, limit: percents{18, 18, 18}},
 		{name: "a factor without effect, if another has one", designs: []design{rising}, counted: func(c claims) bool { return c.firstFactor }, limit: percents{8, 8, 8}},
 		{name: "series that cross", designs: severalFactors(ordinary, tails), counted: crossing, limit: percents{2, 2, 2}},

@@ -22,10 +22,10 @@ type Finding struct {
 	Basis string `json:"-"`
 	// IsFinal says that more seeds would not change the judgment: one run proves the miss, or something else keeps it undecided.
 	IsFinal bool `json:"-"`
+	// Caveat is a clause that qualifies a goal that is met.
+	Caveat string `json:"-"`
 
-	// Only the judge sets these.
-	isObjection bool   // Why overrules the value, and so comes first
-	caveat      string // a clause that qualifies a goal that is met
+	isObjection bool // Why overrules the value, and so comes first; only the judge sets it
 }
 
 // The values of Finding.Basis.
@@ -194,8 +194,8 @@ func (p Point) Describe(goals []Goal) string {
 			fact = f.Why + ". Apart from that, " + fact
 		case f.Judgment != Met && f.Why != "":
 			fact += "; " + f.Why
-		case f.Judgment == Met && f.caveat != "":
-			fact += "; " + f.caveat
+		case f.Judgment == Met && f.Caveat != "":
+			fact += "; " + f.Caveat
 		}
 		facts = append(facts, fact)
 	}
