@@ -209,7 +209,7 @@ func (s *Synced) onAdjustment(env *sim.Env, m Adjustment) {
 	}
 	s.open = false
 	if s.opt.CorrectRate { // the average is no guide to the rate, since the corrections themselves move it
-		s.trend.add(measure{lead: m.At.Sub(s.readAt), at: s.readAt})
+		s.trend.add(measure{lead: m.At.Sub(s.readAt), at: s.readAt}, true)
 	}
 	if s.opt.isDisciplined() { // the wall clock has moved on since the master read it
 		s.correct(env, measure{lead: s.reported.Sub(s.readAt) + m.By, at: s.readAt})

@@ -24,7 +24,7 @@ func (s *Synced) correct(env *sim.Env, m measure) {
 	c := Correction{Delay: m.delay, Sample: m.sample}
 	var rate float64
 	if s.opt.CorrectRate {
-		rate = s.trend.rate
+		rate = s.trend.learned()
 		c.Rate = FromPPM(float64(rate * 1e6)).clamp(maxCorrection)
 	}
 	now := env.Now()

@@ -177,3 +177,35 @@ func TestBerkeleyTakesNoSlewForARate(t *testing.T) {
 		require.InDelta(t, 30, w.View().Wall(id).Sub(sim.Local(end)).Seconds(), 0.1, "the clocks meet halfway")
 	}
 }
+
+// A client's skew is 0 one poll after a jump of its server, unless it has taken the jump for drift.
+func TestEarlyJumpIsNotTakenForARate(t *testing.T) {
+	for _, method := range []Method{Cristian, NTP} {
+		for _, at := range []time.Duration{30 * time.Second, 100 * time.Second, 150 * time.Second} {
+			for _, by := range []time.Duration{10 * time.Second, -time.Hour, 100 * ms} {
+				cfg := sim.Config{New: synced(Sync{Method: method, CorrectRate: true}, 0), Network: ways(ms, ms)}
+				cfg.Faults = []sim.Fault{sim.Schedule{{Time: sim.Time(at), Action: sim.StepWall{By: by}}}}
+				afterNextPoll := int(at/time.Second/64+1)*64 + 1
+				for _, skew := range sampleSkew(t, cfg, time.Second, 600)[afterNextPoll:] {
+					require.Less(t, skew.Abs(), time.Microsecond, "%v, %v at %v", method, by, at)
+				}
+			}
+		}
+	}
+}
+
+func TestEarlyRebootOfBerkeleysMasterIsNotTakenForARate(t *testing.T) {
+	at := sim.Time(30 * time.Second)
+	cfg := sim.Config{New: synced(Sync{Method: Berkeley, CorrectRate: true}, 0), Network: ways(ms, ms)}
+	cfg.Faults = []sim.Fault{sim.Schedule{{Time: at, Action: sim.Crash{}}, {Time: at, Action: sim.ResetClock{}}, {Time: at, Action: sim.Recover{}}}}
+	for _, skew := range sampleSkew(t, cfg, time.Second, 600) {
+		require.Less(t, skew.Abs(), 10*ms)
+	}
+}
+
+func TestUnusualDriftIsStillLearned(t *testing.T) {
+	for _, method := range methods {
+		cfg := sim.Config{New: synced(Sync{Method: method, CorrectRate: true}, 0), Network: ways(ms, ms), Clock: clockOf(Drift{By: 50_000 * PPM})}
+		require.Less(t, meanSize(sampleSkew(t, cfg, 7*time.Second, 200)[100:]), 0.01, "%v", method) // 1.6 s without the correction
+	}
+}

@@ -250,7 +250,7 @@ func (s *Synced) takeReading(env *sim.Env, server sim.Local) {
 	}
 	m := measureOf(env, server.Sub(env.Wall())+rtt/2, rtt)
 	if s.opt.CorrectRate {
-		s.trend.add(m)
+		s.trend.add(m, true)
 	}
 	s.correct(env, m)
 }
@@ -264,7 +264,7 @@ func (s *Synced) takeSample(env *sim.Env, x Sample) {
 	}
 	m := measureOf(env, x.Offset(), x.Delay())
 	m.sample = x
-	if hasJumped := s.trend.add(m); hasJumped {
+	if hasJumped := s.trend.add(m, s.opt.CorrectRate); hasJumped {
 		s.filter = filter{}
 	}
 	s.filter.add(m)

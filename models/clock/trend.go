@@ -11,6 +11,7 @@ const (
 	trendReadings = 32                     // more readings average out more noise, but follow a wandering rate later
 	phi           = float64(15*PPM) / 1e9  // PHI, the drift that is assumed until it is known (RFC 5905, section 7.2)
 	jump          = 128 * time.Millisecond // STEPT (RFC 5905, appendix A.5.5.6)
+	usualRate     = float64(500*PPM) / 1e9 // MAXFREQ, the most drift that NTP expects (the same appendix)
 )
 
 // trend estimates how fast the reference time gains on a node's monotonic clock. It fits a line to the latest readings by least
@@ -21,14 +22,20 @@ type trend struct {
 
 	rate        float64 // in seconds per second
 	uncertainty float64 // its standard error, once there are three readings
+	confirmed   float64 // the last rate on which three or more readings have agreed
 }
 
 // add reports whether a clock has jumped since the last reading, which makes all earlier ones useless.
-func (t *trend) add(m measure) (hasJumped bool) {
+// isCorrected says that the node makes up for its drift.
+func (t *trend) add(m measure, isCorrected bool) (hasJumped bool) {
 	if t.n >= 2 {
 		last := t.ring[(t.n-1)%trendReadings]
 		surprise := m.lead - last.leadAt(m.at, t.rate)
-		hasJumped = surprise.Abs() > jump+m.delay+last.delay
+		leeway := jump
+		if isCorrected && m.delay > 0 { // a small jump would bend the rate too, and the delays bound the errors of the readings
+			leeway = min(jump, time.Duration(usualRate*float64(m.at-last.at)))
+		}
+		hasJumped = surprise.Abs() > leeway+m.delay+last.delay
 	}
 	if hasJumped {
 		t.n = 0
@@ -36,7 +43,19 @@ func (t *trend) add(m measure) (hasJumped bool) {
 	t.ring[t.n%trendReadings] = m
 	t.n++
 	t.fit(m)
+	if t.n >= 3 {
+		t.confirmed = t.rate
+	}
 	return hasJumped
+}
+
+// learned returns the rate that a node makes up for. Two readings cannot tell drift from a jump between them, so an unusual rate
+// must wait for a third.
+func (t *trend) learned() float64 {
+	if t.n == 2 && math.Abs(t.rate-t.confirmed) <= usualRate {
+		return t.rate
+	}
+	return t.confirmed
 }
 
 // fit measures from the newest reading, since a float64 cannot hold large times exactly.
