@@ -51,6 +51,10 @@ func kubectlMain(args []string) int {
 	return 0
 }
 
+// refusalVariable has the message with which the fake cluster refuses every pod, if it is set. With "forbidden", it refuses the
+// template itself.
+const refusalVariable = "FAKE_REFUSAL"
+
 func kubectl(args []string) error {
 	line := strings.Join(args, " ")
 	name := "lightcone-parts"
@@ -62,6 +66,8 @@ func kubectl(args []string) error {
 		return nil
 	case args[0] == "delete":
 		return os.RemoveAll("cluster/jobs")
+	case args[0] == "apply" && os.Getenv(refusalVariable) == "forbidden":
+		return errors.New("forbidden")
 	case args[0] == "apply":
 		return apply(args[2], strings.TrimPrefix(args[4], "step="))
 	case args[0] == "exec":
@@ -72,6 +78,13 @@ func kubectl(args []string) error {
 		return cmd.Run()
 	case args[0] == "logs":
 		return printState(name, "log")
+	case args[0] == "get" && args[1] == "events":
+		fmt.Print(os.Getenv(refusalVariable))
+		return nil
+	case args[0] == "get" && strings.Contains(line, "metadata.uid"):
+		return nil
+	case args[0] == "get" && os.Getenv(refusalVariable) != "": // the Job has no condition
+		return nil
 	case args[0] == "get" && args[1] == "pods":
 		return printState(name, "code")
 	case args[0] == "get":

@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
-# A planned sweep or hunt on Kubernetes, with the objects of kubernetes.yaml. This script has not run on a cluster.
+# A planned sweep or hunt on Kubernetes, with the objects of kubernetes.yaml.
 #
 #   lightcone plan raft-elections --seeds 10000 --out DIR
 #   ./kubernetes.sh DIR OUT [options for kubectl, such as --namespace mine]
 #
 # Run it again to resume. Before another plan, delete the volume: kubectl delete -f kubernetes.yaml
 set -euo pipefail
+trap 'exit 2' ERR # the exit code of kubectl would be taken for that of a failed run
 
 (($# >= 2)) || { echo "kubernetes.sh: $# arguments, want a directory with a plan and a directory for results" >&2; exit 2; }
 plan=$1
@@ -18,15 +19,26 @@ template=$(dirname "$0")/kubernetes.yaml
 kube() { kubectl ${options[@]+"${options[@]}"} "$@"; }
 
 # run_job starts a Job, and prints Complete or Failed when it has ended. It polls, because kubectl wait would wait for
-# only one of the two.
+# only one of the two. It fails if the cluster refuses the Job's pods, since the Job would then wait forever.
 run_job() {
-	local conditions
+	local conditions uid refusal told
 	kube apply -f "$template" -l "step=$1" >&2 || return
+	uid=$(kube get "job/lightcone-$1" -o 'jsonpath={.metadata.uid}') || return
 	while conditions=$(kube get "job/lightcone-$1" -o 'jsonpath={.status.conditions[?(@.status=="True")].type}'); do
 		case " $conditions " in
 		*" Complete "*) echo Complete; return ;;
 		*" Failed "*) echo Failed; return ;;
 		esac
+		refusal=$(kube get events --field-selector "involvedObject.uid=$uid,reason=FailedCreate" \
+			-o 'jsonpath={range .items[*]}{.message}{"\n"}{end}' | tail -n 1) || true # reading events may be forbidden
+		# A pod that only exceeds the quota may fit once others have ended.
+		if [[ $refusal == *"exceeded quota"* ]]; then
+			[[ -n ${told-} ]] || echo "kubernetes.sh: waiting for room: $refusal" >&2
+			told=yes
+		elif [[ -n $refusal ]]; then
+			echo "kubernetes.sh: the cluster refuses the pods of lightcone-$1: $refusal" >&2
+			return 1
+		fi
 		sleep 10
 	done
 	return 1

@@ -1,8 +1,10 @@
 # A planned sweep or hunt on Kubernetes: a volume, a pod through which files are copied, an Indexed Job that runs the
-# shards, and a Job that merges them. kubernetes.sh applies these in order. This template has not run on a cluster.
+# shards, and a Job that merges them. kubernetes.sh applies these in order.
 #
 # Use your own image that contains the lightcone command, mkdir, sleep and tar. To change the number of shards, change
 # completions, parallelism and PARTS together.
+#
+# Every container states its requests and limits, as a quota demands, and every pod meets the restricted Pod Security Standard.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
@@ -21,10 +23,21 @@ metadata:
   labels: {step: files}
 spec:
   terminationGracePeriodSeconds: 1
+  securityContext:
+    runAsNonRoot: true
+    runAsUser: 65532
+    fsGroup: 65532
+    seccompProfile: {type: RuntimeDefault}
   containers:
     - name: files
       image: lightcone:0.14.0
       command: [sleep, infinity]
+      resources:
+        requests: {cpu: 500m, memory: 256Mi}
+        limits: {cpu: 500m, memory: 256Mi}
+      securityContext:
+        allowPrivilegeEscalation: false
+        capabilities: {drop: [ALL]}
       volumeMounts:
         - {name: data, mountPath: /data}
   volumes:
@@ -53,6 +66,11 @@ spec:
   template:
     spec:
       restartPolicy: Never
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 65532
+        fsGroup: 65532
+        seccompProfile: {type: RuntimeDefault}
       containers:
         - name: part
           image: lightcone:0.14.0
@@ -67,6 +85,10 @@ spec:
                   fieldPath: metadata.annotations['batch.kubernetes.io/job-completion-index']
           resources:
             requests: {cpu: "2", memory: 1Gi}
+            limits: {cpu: "2", memory: 4Gi}
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: data, mountPath: /data}
       volumes:
@@ -83,11 +105,22 @@ spec:
   template:
     spec:
       restartPolicy: Never
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 65532
+        fsGroup: 65532
+        seccompProfile: {type: RuntimeDefault}
       containers:
         - name: merge
           image: lightcone:0.14.0
           command: [lightcone]
           args: [merge, /data/plan, --out, /data/results]
+          resources:
+            requests: {cpu: "2", memory: 1Gi}
+            limits: {cpu: "2", memory: 4Gi}
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: data, mountPath: /data}
       volumes:

@@ -93,3 +93,14 @@ func TestKubernetesCopiesTheResultsOfFailedRuns(t *testing.T) {
 	require.Equal(t, 1, code, out)
 	require.FileExists(t, filepath.Join(dir, "my results", "summary.csv"))
 }
+
+func TestKubernetesEndsIfTheClusterRefuses(t *testing.T) {
+	long.Only(t, "builds the command")
+	dir := swept(t)
+	for _, refusal := range []string{"forbidden", "maximum cpu usage per Container is 1"} {
+		t.Setenv(refusalVariable, refusal)
+		out, code := onKubernetes(t, dir, "plan")
+		require.Equal(t, 2, code, out)
+		require.Contains(t, out, refusal)
+	}
+}

@@ -100,3 +100,23 @@ func TestJobsMountOnlyTheSharedVolume(t *testing.T) {
 		}
 	}
 }
+
+// A quota on requests or limits admits only containers that state them. The rest is the restricted Pod Security Standard.
+func TestJobsFitASharedCluster(t *testing.T) {
+	for name, job := range jobs(t) {
+		pod := job.Spec.Template.Spec
+		container := pod.Containers[0]
+		for _, resource := range []core.ResourceName{core.ResourceCPU, core.ResourceMemory} {
+			request, limit := container.Resources.Requests[resource], container.Resources.Limits[resource]
+			if request.IsZero() || limit.Cmp(request) < 0 {
+				t.Errorf("%s requests %s of %s with a limit of %s", name, &request, resource, &limit)
+			}
+		}
+		if !*pod.SecurityContext.RunAsNonRoot || pod.SecurityContext.SeccompProfile.Type != core.SeccompProfileTypeRuntimeDefault {
+			t.Errorf("%s has the security context %v", name, pod.SecurityContext)
+		}
+		if c := container.SecurityContext; *c.AllowPrivilegeEscalation || c.Capabilities.Drop[0] != "ALL" {
+			t.Errorf("%s has a container with the security context %v", name, c)
+		}
+	}
+}
