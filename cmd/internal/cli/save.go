@@ -125,5 +125,8 @@ func SaveFile(name string, data []byte) error {
 	if atomicfile.IsSpecial(name) {
 		return result.SaveFile(name, data)
 	}
+	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
+		return fmt.Errorf("lightcone: %s cannot be written: %w", name, err)
+	}
 	return Uninterrupted(func() error { return result.SaveFile(name, data) })
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -13,7 +12,6 @@ import (
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/commands/importing/infer"
 	"lightcone/cmd/internal/commands/importing/spans"
-	"lightcone/experiments/result"
 	"lightcone/internal/input/document"
 )
 
@@ -30,7 +28,7 @@ measured latencies with the simulated ones. TRACES is a file, a folder, or - for
 
 Traces do not show workers or health checks. They show fallbacks, retries and timeouts only where a call failed, and often not the
 instances or the sampling rate. Give these as flags, or the scenario marks them as assumed. lightcone stress then says which of the
-assumptions matter most.`,
+assumptions matter most. The exit code is 4 if the scenario does not reproduce the measured latencies.`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
 				return cli.ExactArgs(1, "1 or more: files or folders of traces, or - for stdin")(cmd, args)
@@ -75,12 +73,16 @@ func (c *command) runImport(stdin io.Reader, names []string, f importFlags, opti
 	if r.comparisons, err = model.Compare(s, f.seed); err != nil {
 		return err
 	}
+	if agreement, _ := infer.Verdict(r.comparisons); agreement == infer.Poor {
+		r.isRefuted = true
+		c.Code = cli.ExitUndecided
+	}
 	out := c.Out
 	if f.out == "-" {
 		_, err = c.Out.Write(text)
 		out = c.Err
 	} else {
-		err = cli.Uninterrupted(func() error { return saveInFolder(f.out, text) })
+		err = cli.SaveFile(f.out, text)
 	}
 	if err != nil {
 		return err
@@ -91,13 +93,6 @@ func (c *command) runImport(stdin io.Reader, names []string, f importFlags, opti
 	}
 	r.print(out)
 	return nil
-}
-
-func saveInFolder(name string, data []byte) error {
-	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
-		return fmt.Errorf("lightcone: %s cannot be written: %w", name, err)
-	}
-	return result.SaveFile(name, data)
 }
 
 // checkOutput refuses to replace a file unless --force is given, and never replaces an input.

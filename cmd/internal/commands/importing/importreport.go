@@ -23,6 +23,7 @@ type importReport struct {
 	comparisons []infer.Comparison
 	file, again string
 	verbose     bool
+	isRefuted   bool // by the latencies in the traces
 }
 
 func (r importReport) print(w io.Writer) {
@@ -47,7 +48,9 @@ func (r importReport) print(w io.Writer) {
 			fmt.Fprintln(w, screen.Wrapped(section.label+": "+line))
 		}
 	}
-	if r.file != "-" {
+	if r.isRefuted {
+		fmt.Fprintln(w, "\n"+screen.Wrapped("The scenario is only a draft: correct it or the flags until it reproduces the traces."))
+	} else if r.file != "-" {
 		fmt.Fprintf(w, "\nnext: %s run %s\n", r.again, cli.PathArgument(r.file))
 		fmt.Fprintf(w, "      %s stress %s  (what breaks first, and which assumptions matter most)\n", r.again, cli.PathArgument(r.file))
 	}

@@ -24,11 +24,18 @@ func (f *fitter) fit(e *Endpoint) {
 	} else {
 		f.fitCalls(e)
 	}
-	times, durations := make([]time.Duration, len(f.sample)), make([]time.Duration, len(f.sample))
-	for j, i := range f.sample {
-		r := &f.requests[i]
-		r.own = f.ownTime(r)
-		times[j], durations[j] = r.own, f.served(r)
+	for _, i := range f.sample {
+		f.requests[i].own = f.ownTime(&f.requests[i])
+	}
+	// The scenario adds the wait for a worker by itself, so only the requests that did not wait show the work.
+	timed := slices.DeleteFunc(slices.Clone(f.sample), func(i int32) bool { return f.requests[i].queued })
+	if len(timed) == 0 {
+		timed = f.sample
+	}
+	var times, durations []time.Duration
+	for _, i := range timed {
+		times = append(times, f.requests[i].own)
+		durations = append(durations, f.served(&f.requests[i]))
 	}
 	e.Time, e.samples, e.mean = fitTime(times), len(times), time.Duration(mean(durations))
 	// The scenario samples errors independently of times, so abandoned requests are not part of the share.

@@ -109,6 +109,9 @@ func (b *builder) fit(entries []int32) {
 	b.findTimeouts(entries)
 	b.findCancellations()
 	for _, s := range b.Services {
+		b.markQueued(s)
+	}
+	for _, s := range b.Services {
 		for _, e := range s.Endpoints {
 			f.fit(e)
 		}

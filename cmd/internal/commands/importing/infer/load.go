@@ -71,6 +71,38 @@ func occupancyOf(l *log, s *Service) (o occupancy) {
 	return o
 }
 
+// markQueued marks the requests that arrived while all workers of their instance were busy, if the user has given their number.
+func (b *builder) markQueued(s *Service) {
+	workers, _ := setting(b.Workers, s)
+	if workers == 0 || s.role != traced {
+		return
+	}
+	var list []*request
+	hasIDs := false
+	for _, e := range s.Endpoints {
+		for _, i := range e.requests {
+			if r := &b.log.requests[i]; b.log.operations[r.operation].role == traced {
+				list = append(list, r)
+				hasIDs = hasIDs || r.instance != 0
+			}
+		}
+	}
+	if instances, _ := setting(b.Instances, s); instances > 1 && !hasIDs { // the spans do not say which requests met
+		return
+	}
+	slices.SortStableFunc(list, func(a, b *request) int { return cmp.Compare(a.start, b.start) })
+	ends := map[spans.Text][]int64{} // by instance: the latest ends of earlier requests, at most one for each worker, in order
+	for _, r := range list {
+		busy := ends[r.instance]
+		r.queued = len(busy) == workers && busy[0] > r.start
+		s.showsQueue = s.showsQueue || r.queued
+		end := r.start + int64(r.duration)
+		at, _ := slices.BinarySearch(busy, end)
+		busy = slices.Insert(busy, at, end)
+		ends[r.instance] = busy[max(len(busy)-workers, 0):]
+	}
+}
+
 // slowdown compares the times of the third of the requests that found the fewest others in flight with the times of
 // the rest. Without queueing or contention, the two are independent. It returns the ratio of the means if the rest
 // raise the overall mean by a tenth and Welch's t is above 4, and 0 otherwise.

@@ -39,6 +39,7 @@ type request struct {
 	failed      bool
 	refused     bool // its response blames the caller
 	abandoned   bool // it failed because its caller timed out or canceled it
+	queued      bool // it found all workers of its instance busy, so its duration includes a wait
 	dropped     bool
 }
 

@@ -61,6 +61,7 @@ type Service struct {
 	role                             role
 	database                         bool
 	workersAssumed, instancesCounted bool
+	showsQueue                       bool          // some requests waited for a worker, and are left out of its times
 	assumed                          []string      // the words of the marks on its instances
 	health                           time.Duration // the interval of its health checks; 0 for none
 	reach                            string        // how the share of requests that reach it differs from the traces, if it does

@@ -72,14 +72,14 @@ func setting[T any](values map[string]T, s *Service) (value T, ok bool) {
 func (b *builder) warnOfLoad(seen map[*Service]occupancy, measured float64) {
 	var slower, busy, overloaded []string
 	for _, s := range b.Services {
-		if seen[s].slowdown > 0 {
+		if seen[s].slowdown > 0 && !s.showsQueue {
 			slower = append(slower, fmt.Sprintf("%s (%.1f times)", s.Name, seen[s].slowdown))
 		}
 		if s.workersAssumed { // a utilization would follow from the guess alone
 			continue
 		}
 		workers := float64(s.Workers) * float64(s.Instances)
-		if load := s.busyWorkers(measured) / workers; load > 0.5 {
+		if load := s.busyWorkers(measured) / workers; load > 0.5 && !s.showsQueue {
 			busy = append(busy, fmt.Sprintf("%s (%.0f %%)", s.Name, 100*load))
 		}
 		if load := s.busyWorkers(b.Model.Rate) / workers; load >= 1 {
