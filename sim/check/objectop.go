@@ -26,6 +26,8 @@ type objectOp struct {
 	outcome Outcome
 	invoke  sim.Time
 	ret     sim.Time // sim.Never if unknown
+
+	uncut *objectOp // the operation as it was recorded, if a counterexample ends before its reply
 }
 
 // objectOps groups the operations by object. It omits failed operations and unanswered reads, which carry no

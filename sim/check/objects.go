@@ -166,6 +166,7 @@ func searchObject[S any](m Machine[S, objectOp, objectOp], objectOps []objectOp,
 		if d := objectOps[i]; d.invoke <= last.Return {
 			if d.ret > last.Return {
 				d.outcome, d.ret = Unknown, sim.Never
+				d.uncut = &objectOps[i]
 				group[i] = noOp
 			}
 			few, groups = append(few, d), append(groups, group[i])
@@ -173,7 +174,13 @@ func searchObject[S any](m Machine[S, objectOp, objectOp], objectOps []objectOp,
 	}
 	few = fewer(m, few, groups, o)
 	steps := r.Steps
-	r = told(describeObject(few, last.In), few...)
+	description := describeObject(few, last.In)
+	for i, d := range few { // a late reply does not matter, but the witness must show what the history has
+		if d.uncut != nil {
+			few[i] = *d.uncut
+		}
+	}
+	r = told(description, few...)
 	r.Steps = steps
 	return r
 }

@@ -141,7 +141,7 @@ type resultNumbers struct {
 	hasSuccess bool              // there is a status such as 200
 	hasOthers  bool              // there is a number that is no status, and no yes or no
 	areValues  map[function]bool // the operation has returned a number that is no yes or no
-	onlyBits   bool              // every value that was written is 0 or 1
+	onlyBits   bool              // every value that was written is 0 or 1, if each cas has returned the old value
 }
 
 // usualStatuses lists the HTTP statuses with which a store answers.
@@ -152,8 +152,9 @@ func (r *Recording) numbersInResults() resultNumbers {
 	isBit := func(v edn.Value) bool { return v.Text() == "0" || v.Text() == "1" }
 	for i := range r.calls {
 		c := &r.calls[i]
-		if _, next, err := c.swap(); c.does == doSwap && err == nil {
-			numbers.onlyBits = numbers.onlyBits && isBit(next)
+		if expected, next, err := c.swap(); c.does == doSwap && err == nil {
+			wouldFail := c.hasResult && isBit(c.out) && c.out.Text() != expected.Text() // if its result is the old value
+			numbers.onlyBits = numbers.onlyBits && (isBit(next) || wouldFail)
 		} else if c.does.takesValue() {
 			numbers.onlyBits = numbers.onlyBits && isBit(c.in)
 		}

@@ -14,12 +14,15 @@ import (
 )
 
 // Decode returns a file's text. A byte order mark selects UTF-8 or UTF-16, and is removed. Without one, the file is UTF-8 if it
-// is valid as such, and otherwise Windows-1252, in which Excel saves CSV files.
+// is valid as such, and otherwise Windows-1252, in which Excel saves CSV files. A mixture of both is refused.
 func Decode(data []byte) (string, error) {
 	var unmarked encoding.Encoding = encoding.Nop
 	notText := "\x00"
 	if !utf8.Valid(data) {
 		unmarked = charmap.Windows1252
+		if valid := strings.ToValidUTF8(string(data), ""); utf8.RuneCountInString(valid) < len(valid) { // it is partly UTF-8
+			unmarked = unicode.UTF8
+		}
 		notText += string(utf8.RuneError) // which a decoder puts in place of invalid bytes
 	}
 	text, _, err := transform.String(unicode.BOMOverride(unmarked.NewDecoder()), string(data))

@@ -26,6 +26,7 @@ func TestOtherBytesAreRefusedWithTheirLine(t *testing.T) {
 		"a\x00b\x00":                "line 1", // UTF-16 without a mark
 		"\xff\xfea\x00\n\x00b":      "line 2", // cut in the middle of a character
 		"\xef\xbb\xbfZoë\nZo\xeb\n": "line 2",
+		"500µs\n# caf\xe9\n":        "line 2", // UTF-8 and Windows-1252
 		"a\nb\n\x81":                "line 3", // not in Windows-1252
 	} {
 		_, err := Decode([]byte(data))
