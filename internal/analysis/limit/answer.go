@@ -137,11 +137,18 @@ func (s *Series) table(goals []goal.Goal, key string) [][]string {
 	return rows
 }
 
-// notes says where a limit may lie that the answer does not give.
+// notes qualifies the answer, and says where a limit may lie that it does not give.
 func (s *Series) notes() (notes []string) {
 	with := ""
 	if s.Label != "" {
 		with = " with " + s.Label
+	}
+	for _, v := range slices.Backward(s.named()) { // one such note is enough
+		findings := s.last(v).Point.Findings
+		if i := slices.IndexFunc(findings, func(f goal.Finding) bool { return f.Caveat != "" }); i >= 0 && s.verdict(v) == met {
+			notes = append(notes, fmt.Sprintf("At %s%s, the result is %s; %s.", s.Text(v), with, findings[i].Value, findings[i].Caveat))
+			break
+		}
 	}
 	var hard []string
 	for _, g := range s.gaps() {
