@@ -98,6 +98,32 @@ func TestSearchOfACountTriesOnlyWholeNumbers(t *testing.T) {
 	require.Equal(t, "met from 1 to 37; missed at 38", s.Search.Series[0].Answer)
 }
 
+func TestSearchOfASizeTriesOnlyWholeBytes(t *testing.T) {
+	inEmptyDir(t)
+	args := "sweep idle --set network.bandwidth=1Mbit/s --vary network.queue=1B..4B --goal max_clock_error<1s --duration 1s --seeds 2"
+	_, s := goalSweep(t, strings.Fields(args)...)
+	require.Len(t, s.Points, 4)
+}
+
+func TestSearchAddsSeedsWhereTheMediansAreTooHigh(t *testing.T) {
+	long.Only(t, "a search of raft")
+	inEmptyDir(t)
+	// An operation takes two round trips, so the limit is a quarter of the bound. Two seeds give the median no interval.
+	_, s := goalSweep(t, strings.Fields("sweep raft --vary network.latency=8ms..12ms --goal latency_p50<41ms --duration 1500ms --seeds 2")...)
+	requireBracket(t, s.Search.Series[0].Windows[0], 41.0/4)
+	require.Empty(t, s.Search.Notes)
+}
+
+func TestSearchNamesTheExpectationThatFailsIt(t *testing.T) {
+	inEmptyDir(t)
+	const text = "{protocol: pingpong, nodes: 2, duration: 10s, seeds: 5, goals: [rounds<100], expect: [{metric: rounds, value: 3}]}"
+	require.NoError(t, os.WriteFile("rounds.yaml", []byte(text), 0o644))
+	code, out, errs := lightcone(t, "sweep", "rounds.yaml", "--vary", "params.rounds=3..4")
+	require.Equal(t, exitFailed, code, errs)
+	require.Contains(t, out, "is 4 at params.rounds=4; expected 3")
+	require.LessOrEqual(t, lineCount(out), 12, out)
+}
+
 func TestHighestLoadOfAQueue(t *testing.T) {
 	long.Only(t, "hundreds of runs of a minute")
 	inEmptyDir(t)
@@ -142,6 +168,8 @@ func TestSearchesThatAreRefused(t *testing.T) {
 		"sweep raft --vary network.loss=0..2 --goal rto<1s":                                      "probability",
 		"sweep raft --vary nodes=3..7 --goal rto<1s --set seeds.precision=5% --set seeds.of=rto": "a precision in a search",
 		"hunt raft --set swarm.nodes={from:~3,to:~7}":                                            "neither count nor step",
+		"stress raft --vary network.latency=1ms..50ms --goal put<150ms":                          "only sweep can search",
+		"stress raft --vary nodes=3..7 --goal rto<1s":                                            "only sweep can search",
 		"stress raft --set vary.nodes={from:~3,to:~7} --set goals=[rto<1s]":                      "only sweep can search",
 	} {
 		args := prose.Strings(strings.Fields(command), func(arg string) string { return strings.ReplaceAll(arg, "~", " ") })

@@ -44,6 +44,9 @@ func (c *command) searched(out string, s *sweep.Summary, verbose bool) {
 	if n := len(s.Expectations); n > 0 {
 		footer[0] += fmt.Sprintf("  %d of %d as expected", s.AsExpected, n)
 	}
+	if line := firstDisagreement(s); line != "" { // it sets the exit code, whatever the goals say
+		footer = append(footer, strings.Split(c.Wrapped(line), "\n")...)
+	}
 	if len(s.Failures) > 0 && !onlyFaultsHadNoEffect(s) {
 		footer = append(footer, "replay: "+c.CommandOn("replay", filepath.Join(out, s.Failures[0].Repro)))
 	}
@@ -56,6 +59,18 @@ func (c *command) searched(out string, s *sweep.Summary, verbose bool) {
 	}
 	c.printLines(text.lines(), footer)
 	c.PrintOpen(filepath.Join(out, "report.html"), "")
+}
+
+// firstDisagreement describes the first result that is known to disagree with the section expect, or returns "".
+func firstDisagreement(s *sweep.Summary) string {
+	for _, st := range statisticsOf(s) {
+		for _, e := range s.Expectations {
+			if st.has(e) && e.Agrees != nil && !asExpected(e) {
+				return fmt.Sprintf("not as expected: %s is %s at %s; expected %s", st.title(), st.unit.Value(e.Measured), e.Point, expectedText(e, st.unit))
+			}
+		}
+	}
+	return ""
 }
 
 // searchText holds the lines of a search's output between its heading and its footer.

@@ -61,13 +61,21 @@ func (o Options) hasGoals(s *scenario.Scenario) bool { return len(o.Goals)+len(s
 
 // rangeAdvice returns what to add to an error, if a range was taken for one value because there is no goal. Otherwise it returns nil.
 func (o Options) rangeAdvice(s *scenario.Scenario) error {
-	for _, text := range o.Vary {
-		_, levels, _ := document.CutPath(text, '=')
-		if _, _, isRange := limit.Cut(levels); isRange && !o.hasGoals(s) {
-			return fmt.Errorf("experiments: to search the range in --vary %s, add a goal, such as --goal 'latency_p95<100ms'", text)
-		}
+	if text := o.LoneRange(); text != "" && !o.hasGoals(s) {
+		return fmt.Errorf("experiments: to search the range in --vary %s, add a goal, such as --goal 'latency_p95<100ms'", text)
 	}
 	return nil
+}
+
+// LoneRange returns the first factor of the form KEY=A..B, which a goal turns into a search, or "".
+func (o Options) LoneRange() string {
+	for _, text := range o.Vary {
+		_, levels, _ := document.CutPath(text, '=')
+		if _, _, isRange := limit.Cut(levels); isRange {
+			return text
+		}
+	}
+	return ""
 }
 
 // varying converts key=a,b,c to an override of the vary section. Commas inside brackets or quotes do not separate

@@ -85,10 +85,10 @@ func (h *search) stride() uint64 {
 	return uint64(max(seedsPerRound, limit.MostSeeds(h.sweep.Seeds().Count)))
 }
 
-// takesOnlyWholeNumbers reports whether the key is a count. The ends cannot tell, since 0..1 may be a probability, so the scenario
-// is asked whether it accepts a fraction.
+// takesOnlyWholeNumbers reports whether the key is a count, such as one of nodes or bytes. The ends cannot tell, since 0..1 may be a
+// probability, so the scenario is asked whether it accepts a fraction.
 func (h *search) takesOnlyWholeNumbers() bool {
-	if h.span.Unit != "" || !h.span.HasWholeEnds() {
+	if !h.span.HasWholeEnds() {
 		return false
 	}
 	trial := h.sweepOf([]place{{h.others.Point(0).Levels, h.span.Low + 0.5}})

@@ -108,10 +108,11 @@ func (p Proposal) check(g Goal) Finding {
 	}
 	// More seeds would not remove an objection, so it replaces that advice too.
 	if objection := p.objection(g); objection != "" {
+		// An objection to the values only keeps the goal from being met. More seeds may still show that the estimate misses it.
+		f.IsFinal = f.IsFinal || f.Judgment == Met || p.objectionOfNotes() != ""
 		f.Judgment = Undecided
 		f.Why = objection
 		f.isObjection = true
-		f.IsFinal = true
 	}
 	return f
 }
@@ -177,12 +178,8 @@ func (p Proposal) endlessCase() (Case, bool) {
 
 // objection returns the first thing in the cases that speaks against the goal, or "".
 func (p Proposal) objection(g Goal) string {
-	for _, k := range p.Cases {
-		for _, n := range k.Notes {
-			if n.Blocks(p.Claim.About, p.Claim.Site) {
-				return joined(k.Name, n.WithIntent())
-			}
-		}
+	if text := p.objectionOfNotes(); text != "" {
+		return text
 	}
 	for _, k := range p.Cases {
 		switch text := p.Claim.objectionOfValues(k, p.boundsEveryRun(g)); {
@@ -190,6 +187,18 @@ func (p Proposal) objection(g Goal) string {
 			return text + "; " + k.Advice
 		case text != "":
 			return text
+		}
+	}
+	return ""
+}
+
+// objectionOfNotes returns the first note of a case that keeps the goal from being met, or "".
+func (p Proposal) objectionOfNotes() string {
+	for _, k := range p.Cases {
+		for _, n := range k.Notes {
+			if n.Blocks(p.Claim.About, p.Claim.Site) {
+				return joined(k.Name, n.WithIntent())
+			}
 		}
 	}
 	return ""

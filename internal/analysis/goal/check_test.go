@@ -63,6 +63,18 @@ func TestObjectionLeadsAndSaysHowToGetAVerdict(t *testing.T) {
 	require.Equal(t, "The goal outage<2s is undecided: a fault hits a client; name a server. Apart from that, it is estimated.", a.Line)
 }
 
+func TestObjectionToValuesLeavesRoomForAMiss(t *testing.T) {
+	isFinal := func(estimate Judgment, k Case) bool {
+		f := outageAnswer("outage", estimate, k).Points[0].Findings[0]
+		require.True(t, f.isObjection)
+		return f.IsFinal
+	}
+	tooLong := atMost(caseOf("at one site", 3, 4))
+	require.False(t, isFinal(Undecided, tooLong))
+	require.True(t, isFinal(Met, tooLong))
+	require.True(t, isFinal(Undecided, Case{Notes: []caveats.Note{caveats.New(caveats.Setup, "blocks")}}))
+}
+
 func TestJudgeNeverImprovesAVerdict(t *testing.T) {
 	severity := map[Judgment]int{Met: 0, Undecided: 1, Missed: 2}
 	blocked := Case{Notes: []caveats.Note{caveats.New(caveats.Setup, "blocks")}}

@@ -26,7 +26,12 @@ func (c *command) stressStore(arg string, s *scenario.Scenario, f stressFlags) e
 	if f.forServices != nil {
 		return fmt.Errorf("lightcone: got %s with %s, want that only with a system of services", strings.Join(f.forServices, " and "), s.Protocol)
 	}
-	w, err := sweep.From(s, nil, sweep.Options{Set: f.set, Vary: f.vary})
+	varied := sweep.Options{Set: f.set, Vary: f.vary}
+	// The sweep does not get the goals of the flag. It would take the range for a distribution, and a goal would seem met throughout.
+	if factor := varied.LoneRange(); factor != "" && len(f.goals) > 0 {
+		return deployment.CannotSearch(precedence.Path(factor))
+	}
+	w, err := sweep.From(s, nil, varied)
 	if err != nil {
 		return err
 	}
