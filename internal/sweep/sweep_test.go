@@ -142,7 +142,7 @@ func TestLargeGrids(t *testing.T) {
 
 	long.Only(t, "checks thousands of points")
 	s := sweepOf(t, lossy, Options{Vary: []string{"network.loss={from: 0, to: 0.9, count: 600}"}})
-	require.Equal(t, Extent{1200, 24000, 24000}, s.Extent())
+	require.Equal(t, Extent{Points: 1200, Least: 24000, Most: 24000}, s.Extent())
 	require.NoError(t, s.Check())
 	s = sweepOf(t, strings.Replace(lossy, "1h", "3h", 1), Options{Vary: []string{"network.loss={from: 0, to: 0.9, count: 300}",
 		"faults=[null, [{kind: heal, at: 2h}]]", "more={cases: {none: {}, short: {duration: 1h}}}"}})
@@ -290,7 +290,7 @@ vary: {params.bug: ["", quorum-off-by-one]}
 
 func TestFullSweep(t *testing.T) {
 	s := sweepOf(t, lossy, Options{Full: true})
-	require.Equal(t, Extent{6, 300, 300}, s.Extent())
+	require.Equal(t, Extent{Points: 6, Least: 300, Most: 300}, s.Extent())
 	require.Equal(t, []string{"seeds=50", "params.rounds=4000"}, s.Scenario.Set())
 	s = sweepOf(t, lossy, Options{Full: true, Set: []string{"seeds=7"}})
 	require.Equal(t, 42, s.Extent().Most, "what the command line sets goes over it")
