@@ -215,3 +215,13 @@ func TestCompareSearchesForEachProtocol(t *testing.T) {
 	requireBracket(t, s.Search.Series[0].Windows[0], 60.0/4)
 	requireBracket(t, s.Search.Series[1].Windows[0], 60.0/6)
 }
+
+func TestSearchOfARoundTrip(t *testing.T) {
+	long.Only(t, "a search")
+	inEmptyDir(t)
+	// A write from the leader's site takes one round trip to the other site, which has the majority's second member.
+	_, s := goalSweep(t, strings.Fields("sweep raft --sites a=1,b=1 --clients a --leader a --vary rtt=5ms..100ms --goal put<42ms --duration 8s --seeds 5")...)
+	require.NotNil(t, s.Search)
+	w := s.Search.Series[0].Windows[0]
+	require.InDelta(t, 40, w.To, 3)
+}

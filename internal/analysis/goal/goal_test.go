@@ -126,6 +126,7 @@ func TestAnswerJoinsAdjacentValues(t *testing.T) {
 	for list, want := range map[string]string{ // a star marks what meets the goal
 		"r=50/s* r=60/s* r=70/s r=80/s* r=55/s*":     "from r=50/s to 60/s and at r=80/s",
 		"n=3* n=5* n=7*":                             "at n=3, at n=5 and at n=7",
+		"n=3* n=6* n=10* n=20* n=30*":                "at n=3, at n=6 and from n=10 to 30",
 		"n=3* n=4* n=5* n=6":                         "from n=3 to 5",
 		"t=1s* t=500ms t=100ms* t=2s*":               "at t=100ms and from t=1s to 2s",
 		"p=x* p=y*":                                  "at p=x and at p=y",

@@ -70,7 +70,9 @@ func whereMet(candidates []Candidate, points []Point) string {
 // areAdjacent reports whether a range may stand for two neighbors in a list.
 func areAdjacent(a, b place) bool {
 	// "From 3 to 5" would include 4, but odd and even counts may differ, as for a majority.
-	skipsCount := a.Written == "" && a.Value == math.Round(a.Value) && b.Value == a.Value+2
+	const smallCount = 10
+	isCount := a.Written == "" && a.Value == math.Round(a.Value) && b.Value == math.Round(b.Value)
+	skipsCount := isCount && (b.Value == a.Value+2 || a.Value < smallCount && b.Value > a.Value+1)
 	return a.level != "" && a.others == b.others && !skipsCount
 }
 

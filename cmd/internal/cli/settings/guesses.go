@@ -15,6 +15,7 @@ import (
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/scenarios/aliases"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/analysis/limit"
 	"lightcone/internal/input/document"
 	"lightcone/internal/setup/precedence"
 )
@@ -79,6 +80,12 @@ func isList(value string) bool {
 	return levels != nil && len(levels.Items) > 1 && !oneNumber.MatchString(value)
 }
 
+// isSearch reports whether a value is a range, in a command that has both --vary and a goal.
+func isSearch(cmd *cobra.Command, value string) bool {
+	_, _, isRange := limit.Cut(value)
+	return isRange && listOf(cmd, "vary") != nil && cmd.Flags().Changed("goal")
+}
+
 // spellLists turns a flag with several values, as in --nodes 3,5,7, into --vary.
 func (c *command) spellLists(cmd *cobra.Command) error {
 	for _, name := range listFlags {
@@ -88,6 +95,7 @@ func (c *command) spellLists(cmd *cobra.Command) error {
 		}
 		value := values.GetSlice()[0]
 		switch {
+		case isSearch(cmd, value) && (name == "nodes" || name == "loss"): // for the other flags, a range is a distribution
 		case !isList(value):
 			continue
 		case listOf(cmd, "vary") == nil && name == "latency":

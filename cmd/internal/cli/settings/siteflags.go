@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"lightcone/internal/analysis/limit"
 	"lightcone/internal/input/document"
 	"lightcone/internal/text/prose"
 )
@@ -108,6 +109,9 @@ func takeSiteFactors(cmd *cobra.Command) (settings []setting) {
 	var others []string
 	for _, factor := range list.GetSlice() {
 		key, levels, _ := strings.Cut(factor, "=")
+		if from, to, _ := limit.Cut(levels); isSearch(cmd, levels) {
+			levels = fmt.Sprintf("{from: %s, to: %s}", from, to)
+		}
 		if levels = levelsAsYAML(levels); levels != "" && (key == "sites" || key == "rtt") {
 			settings = append(settings, setting{"vary." + key + "=" + levels, "--vary " + factor})
 		} else {
