@@ -152,13 +152,16 @@ func (q limitQuestion) isAnsweredBy(windows []limit.Window, span limit.Range) bo
 		return false
 	}
 	const steps = 100_000
+	before := span.Low
 	for i := range steps + 1 {
 		x := span.Low + (span.High-span.Low)*float64(i)/steps
 		isInWindow := slices.ContainsFunc(windows, func(w limit.Window) bool { return w.From <= x && x <= w.To })
-		isInBracket := slices.ContainsFunc(brackets, func(b [2]float64) bool { return b[0] < x && x < b[1] })
-		if !isInBracket && isInWindow != q.meets(x) {
+		isInBracket := slices.ContainsFunc(brackets, func(b [2]float64) bool { return b[0] <= x && before <= b[1] })
+		isLimit := q.meets(before) != q.meets(x)
+		if isInWindow && !q.meets(x) || isLimit && !isInBracket {
 			return false
 		}
+		before = x
 	}
 	return true
 }
