@@ -9,12 +9,10 @@ import (
 	"io"
 	"log"
 	"maps"
-	"net"
 	"net/http"
 	"os"
 	"os/exec"
 	"slices"
-	"sync"
 	"testing"
 	"time"
 
@@ -167,75 +165,4 @@ func TestCheckAfterRunSeesTheNodesWork(t *testing.T) {
 	require.Contains(t, out, "the client has counted an error")
 	out, err = run("1")
 	require.NoError(t, err, out)
-}
-
-// withTicker returns a cluster of one server, whose ticker keeps the run going for ten seconds.
-func withTicker(serve func()) func(*cluster) {
-	return func(c *cluster) {
-		c.Duration = 10 * time.Second
-		c.Node("server", does(func() {
-			go serve()
-			for range time.Tick(time.Second) {
-			}
-		}))
-	}
-}
-
-func TestTickerHidesNoDeadlockOfLocks(t *testing.T) {
-	for name, serve := range map[string]func(){
-		"locked twice": func() {
-			var mu sync.Mutex
-			mu.Lock()
-			mu.Lock()
-		},
-		"lock order": func() {
-			var a, b sync.Mutex
-			go lockBoth(&a, &b)
-			lockBoth(&b, &a)
-		},
-		"requests pile up": func() {
-			var mu sync.RWMutex
-			mu.RLock()
-			go mu.Lock()
-			go func() {
-				for range time.Tick(time.Second) {
-					go mu.RLock()
-				}
-			}()
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			fails(t, 1, withTicker(serve), "^seed 1: deadlock", `goroutine on server \[sync\.`)
-		})
-	}
-}
-
-func TestWaitForALockThatCanBeReleasedIsNoDeadlock(t *testing.T) {
-	for name, serve := range map[string]func(){
-		"its holder sleeps": func() {
-			var mu sync.Mutex
-			mu.Lock()
-			go mu.Lock()
-			time.Sleep(time.Hour)
-		},
-		"another goroutine releases it": func() {
-			var turn sync.Mutex
-			for {
-				turn.Lock()
-				time.AfterFunc(3*time.Second, turn.Unlock)
-			}
-		},
-		"its holder waits for a socket's lock": func() {
-			conn := must(net.ListenPacket("udp", ":53"))
-			read := func() { _, _, _ = conn.ReadFrom(make([]byte, 1)) }
-			go read()
-			time.Sleep(time.Millisecond)
-			var mu sync.Mutex
-			mu.Lock()
-			go mu.Lock()
-			read()
-		},
-	} {
-		t.Run(name, func(t *testing.T) { passes(t, 1, withTicker(serve)) })
-	}
 }

@@ -135,6 +135,9 @@ func (a tapped) Apply(c *sim.Control) {
 		}
 		return
 	}
+	if s.overtime { // a crash would erase the deadlock in question
+		return
+	}
 	s.refuse(a.Action)
 	switch {
 	case t.resampled != nil:

@@ -49,6 +49,7 @@ type simulation struct {
 	disk      diskVariation   // as the run has it
 	truncated bool            // job.Until ended the run
 	cutShort  bool            // a failure ended the run
+	overtime  bool            // the run goes on only to see whether a lock is released; see runOvertime
 	complete  bool            // all checks have had their chance
 	peers     search.Peers
 
@@ -101,6 +102,7 @@ func (s *simulation) prepare(setup func(*Cluster)) error {
 	cfg.Direction = s.direction()
 	cfg.NeutralLogs = !s.job.LogsSwitch
 	cfg.AsVersion2 = s.job.AsKernel2
+	cfg.WatchLocks = true
 	s.disk = s.chooseDisk()
 	cfg.Disk = s.diskConfig()
 	cfg.Inherited = startEnvironment

@@ -6,10 +6,8 @@ import (
 	"fmt"
 	"os"
 	"slices"
-	"time"
 
 	"lightcone/internal/host"
-	"lightcone/internal/host/kernel"
 	"lightcone/internal/host/program"
 	"lightcone/internal/host/stack"
 	"lightcone/internal/search/harness"
@@ -116,27 +114,7 @@ func (s *simulation) checkProgress() {
 	if s.waiting == 0 && idle {
 		s.checkDeadlock()
 	} else if s.waiting == 0 {
-		s.checkLocks()
-	}
-}
-
-// checkLocks fails the run if some goroutines wait for locks that no other can release, while a timer keeps the run going.
-//
-// Go lets a goroutine release a lock that another has taken, so a short wait proves nothing.
-func (s *simulation) checkLocks() {
-	now := s.machine.World.Now()
-	since := min(now/2, now.Add(-time.Second))
-	id := kernel.Patched.StuckOnLock(int64(since))
-	if id == 0 {
-		return
-	}
-	all := s.goroutines()
-	// The lock of a file or a socket gives a goroutine the same state, but its holder is not counted.
-	waitsForDescriptor := func(g stack.Goroutine) bool { return g.WaitsForLock() && !g.Calls("Mutex).Lock", "Mutex).RLock") }
-	i := slices.IndexFunc(all, func(g stack.Goroutine) bool { return g.ID == id && g.WaitsForLock() })
-	if i >= 0 && !slices.ContainsFunc(all, waitsForDescriptor) {
-		f := host.Deadlock.Failure("deadlock", "a goroutine has waited for a lock for half of the run, and no goroutine that could release it can run")
-		s.failOnNode(f.On(all[i].Node, id))
+		s.checkPartialDeadlock()
 	}
 }
 

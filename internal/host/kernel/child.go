@@ -68,6 +68,7 @@ func newChild(p *process) *child {
 	s := c.next.Start
 	s.NeutralLogs = m.cfg.NeutralLogs
 	s.AsVersion2 = m.cfg.AsVersion2
+	s.WatchLocks = m.cfg.WatchLocks
 	s.Incarnation += uint64(n.startup.steps) << 32 // it keys the random numbers, which must not repeat those of a step
 	s.Args = append([]string{n.executable()}, c.command.Args...)
 	for _, other := range m.nodes {

@@ -39,6 +39,10 @@ type event struct {
 	Arming      arming
 	BreakAfter  int // the bytes of output after which the child stops, or 0; see Breakpoint
 
+	// These are for the task findDeadlock.
+	Main  uint64
+	Since sim.Time
+
 	// These are causes of the event.
 	Synced    int // the number of syncs that have completed
 	Terminate bool
@@ -54,6 +58,7 @@ const (
 	dumpStacks
 	closeFiles    // the parent is about to kill the child
 	enterDebugger // only in a Recording
+	findDeadlock
 )
 
 // start describes a child's process.
@@ -68,6 +73,7 @@ type start struct {
 
 	NeutralLogs bool
 	AsVersion2  bool
+	WatchLocks  bool
 	SwitchEvery int
 	Stall       time.Duration
 	SpinLimit   time.Duration
@@ -147,6 +153,8 @@ type rareEffects struct {
 	Goroutine uint64 // the one that has called os.Exit
 	Writer    uint64 // the goroutine that has reached the breakpoint
 	Failure   *host.Failure
+
+	Deadlock *Deadlock
 
 	Stacks         string
 	StandardFolder string

@@ -70,6 +70,8 @@ type Config struct {
 	NeutralLogs bool
 	// AsVersion2 is for the runs that versions 1 and 2 of the kernel have saved. Only a wait changes the time or the order of a map.
 	AsVersion2 bool
+	// WatchLocks records who holds each lock. Without it, FindDeadlock finds no deadlock that involves a lock.
+	WatchLocks bool
 
 	// The remaining fields may be nil.
 
@@ -237,6 +239,9 @@ func Prepare(cfg Config) *Machine {
 		m.direct()
 		Patched.NeutralLogs(cfg.NeutralLogs)
 		Patched.AsVersion2(cfg.AsVersion2)
+		if cfg.WatchLocks {
+			Patched.WatchLocks()
+		}
 		Patched.ServeInline(m.serveInline)
 		Patched.BeforeLockWait(func() { m.FinishCriticalSections() })
 	}

@@ -75,6 +75,8 @@ func ServeParent(cfg Child) {
 			up.reply.StandardFolder = StandardFolder
 		case dumpStacks:
 			up.reply.Stacks = AllStacks()
+		case findDeadlock:
+			up.reply.Deadlock = up.p.m.waitGraph().deadlock(up.p.node.id, up.request.Main, up.request.Since)
 		case closeFiles:
 			up.p.closeFiles()
 			up.reply.Changes = up.p.node.fs.TakeChanges()
@@ -106,6 +108,7 @@ func (up *parent) start(child Child) {
 		Disk:        s.Disk,
 		NeutralLogs: s.NeutralLogs,
 		AsVersion2:  s.AsVersion2,
+		WatchLocks:  s.WatchLocks,
 		Inherited:   child.Inherited,
 		Environment: slices.Concat(child.Environment, s.Env),
 		Signal:      child.Signal,

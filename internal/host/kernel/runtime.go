@@ -72,15 +72,26 @@ type Runtime interface {
 	// Waits says what a held goroutine waits for, as stack traces do, and whether a timer can end the wait.
 	Waits(g uintptr) (reason string, forTimer bool)
 
-	// WatchLocks starts to record the use of sync.Mutex and sync.RWMutex, for LastLock and HeldLocks.
+	// WatchLocks starts to record the use of sync.Mutex and sync.RWMutex, for LastLock, HeldLocks and AwaitedLock.
 	WatchLocks()
 	// LastLock returns the address of the lock in a held goroutine's latest call of Lock or RLock.
 	LastLock(g uintptr) uintptr
 	// HeldLocks visits each holder of each lock. point is the switch point at which the task took the lock, or 0.
 	HeldLocks(visit func(address uintptr, task, point uint64, shared bool))
-	// StuckOnLock returns the ID of a goroutine that has waited for a lock since a time of SetTime, if every goroutine that
-	// holds a lock waits for one too. Otherwise it returns 0. It works without WatchLocks.
-	StuckOnLock(since int64) (id uint64)
+
+	// Goroutines returns the goroutines of all nodes.
+	Goroutines() (g []uintptr)
+	// Blocked returns a held goroutine's node, and reports whether the goroutine waits for a channel or for a primitive of
+	// package sync. If so, since is the time of SetTime at which the wait began.
+	Blocked(g uintptr) (node int, since int64, ok bool)
+	// AwaitedLock returns the address of the sync.Mutex or sync.RWMutex for which a blocked goroutine waits, or 0.
+	AwaitedLock(g uintptr) uintptr
+	// AwaitedChannels returns the addresses of the channels for which a blocked goroutine waits.
+	AwaitedChannels(g uintptr) []uintptr
+	// Unwakeable returns those of some blocked goroutines that wait only for objects that no package variable, timer or other
+	// goroutine can reach, except through the returned ones. A candidate that waits for a lock is always returned.
+	// It runs the garbage collector.
+	Unwakeable(candidates []uintptr) []uintptr
 
 	// WatchSites makes the first visit to each switch point in a node's program trap with "site" and its return address.
 	// The answer is the number of further visits until the next trap there.

@@ -44,6 +44,7 @@ var (
 		"log/sim.go":              "log.go.txt",
 		"net/sim.go":              "net.go.txt",
 		"runtime/sim_child.go":    "runtime_child.go.txt",
+		"runtime/sim_deadlock.go": "runtime_deadlock.go.txt",
 		"runtime/sim_guest.go":    "runtime_guest.go.txt",
 		"runtime/sim_kill.go":     "runtime_kill.go.txt",
 		"runtime/sim_linkname.go": "runtime_linkname.go.txt",
@@ -64,9 +65,10 @@ func (p Patch) with(name string, edits []edit, files map[string]string) Patch {
 }
 
 const (
-	inNode     = "simNodeOf(getg()) != nil"
-	logs       = "runtime.SimLogging(1); defer runtime.SimLogging(-1)"
-	simSyscall = `if runtime.SimNode() != 0 { r1, r2, errno := runtime.SimSyscall(trap, a1, a2, a3, %s); return r1, r2, Errno(errno) }`
+	inNode         = "simNodeOf(getg()) != nil"
+	logs           = "runtime.SimLogging(1); defer runtime.SimLogging(-1)"
+	ignoresSignals = "if runtime.SimNode() != 0 { runtime.SimAwaitSignal(c); return }"
+	simSyscall     = `if runtime.SimNode() != 0 { r1, r2, errno := runtime.SimSyscall(trap, a1, a2, a3, %s); return r1, r2, Errno(errno) }`
 )
 
 // sharedEdits lists the changes to existing files that all patches make. No edit moves a line, so stack traces match the installed source.
@@ -202,7 +204,7 @@ var sharedEdits = []edit{
 	first("sync/pool.go", "Pool.Get", "if runtime.SimNode() != 0 { return p.simGet() }"),
 	first("runtime/debug.go", "GOMAXPROCS", "if "+inNode+" { return 4 }"),
 	first("runtime/debug.go", "NumCPU", "if "+inNode+" { return 4 }"),
-	first("os/signal/signal.go", "Notify", "if runtime.SimNode() != 0 { return }"),
+	first("os/signal/signal.go", "Notify", ignoresSignals),
 
 	// The garbage collector runs at unpredictable times, so a program must not see it: finalizers and cleanups never run,
 	// and weak pointers are strong.
@@ -261,6 +263,15 @@ var clusterEdits = []edit{
 		_, isBug := value.(runtime.Error)
 		return isError && !isBug && w != nil && w.status >= StatusInternalServerError && w.cw.wroteHeader
 	}`),
+
+	// To find a deadlock and to draw it, the host must know who holds each lock.
+	replace("sync/mutex.go", "Mutex.Lock", "m.mu.Lock()", "runtime.SimAwaitLock(m); $0; runtime.SimHoldLock(m, false)"),
+	replace("sync/mutex.go", "Mutex.TryLock", "return true", "runtime.SimHoldLock(m, false); $0"),
+	replace("sync/mutex.go", "Mutex.Unlock", "m.mu.Unlock()", "$0; runtime.SimReleaseLock(m, false)"),
+	first("sync/rwmutex.go", "RWMutex.RLock", "runtime.SimAwaitLock(rw)"),
+	last("sync/rwmutex.go", "RWMutex.RLock", "runtime.SimHoldLock(rw, true)"),
+	replace("sync/rwmutex.go", "RWMutex.TryRLock", "return true", "runtime.SimHoldLock(rw, true); $0"),
+	first("sync/rwmutex.go", "RWMutex.RUnlock", "runtime.SimReleaseLock(rw, true)"),
 
 	// A check on the host may need a lock that a delayed goroutine holds.
 	first("runtime/sema.go", "semacquire1", "if getg() == sim.host && reason.isMutexWait() { sim.beforeLockWait() }"),
@@ -365,15 +376,6 @@ var neighborEdits = []edit{
 var processEdits = []edit{
 	declare("log/log.go", "const simHasCluster = false"),
 
-	// The diagram of a deadlock shows who holds each lock.
-	replace("sync/mutex.go", "Mutex.Lock", "m.mu.Lock()", "runtime.SimAwaitLock(m); $0; runtime.SimHoldLock(m, false)"),
-	replace("sync/mutex.go", "Mutex.TryLock", "return true", "runtime.SimHoldLock(m, false); $0"),
-	replace("sync/mutex.go", "Mutex.Unlock", "m.mu.Unlock()", "$0; runtime.SimReleaseLock(m, false)"),
-	first("sync/rwmutex.go", "RWMutex.RLock", "runtime.SimAwaitLock(rw)"),
-	last("sync/rwmutex.go", "RWMutex.RLock", "runtime.SimHoldLock(rw, true)"),
-	replace("sync/rwmutex.go", "RWMutex.TryRLock", "return true", "runtime.SimHoldLock(rw, true); $0"),
-	first("sync/rwmutex.go", "RWMutex.RUnlock", "runtime.SimReleaseLock(rw, true)"),
-
 	first("runtime/debug.go", "GOMAXPROCS", "if "+inNode+" { return simSetProcessors(n) }"),
 
 	// The seed chooses the time zone, unless the user or the test sets TZ.
@@ -385,7 +387,7 @@ var processEdits = []edit{
 	replace(environment, "Unsetenv", "runtime.SimUnsetenv(key);", `$0 if key == "GODEBUG" { runtimeUnsetenv(key) };`),
 
 	// The program gets the signals that it sends to itself, and no real ones.
-	replace("os/signal/signal.go", "Notify", "if runtime.SimNode() != 0 { return };", ""),
+	replace("os/signal/signal.go", "Notify", ignoresSignals+";", ""),
 	replace("os/signal/signal.go", "Notify", "go watchSignalLoop()", "runtime.SimOnSignal(simProcess)"),
 	declare("os/signal/signal_unix.go", "func simProcess() { runtime.SimPassSignal(func(n uint32) { process(syscall.Signal(n)) }) }"),
 	rewrite("runtime/signal_unix.go", `(?m)^func (sigenable|sigdisable|sigignore)\(.*`, `$0 if true { return };`).times(3),
