@@ -90,3 +90,43 @@ for m in map(json.loads, sys.stdin):
 		})
 	}
 }
+
+func TestNodeGetsSeveralLinesWithoutAPause(t *testing.T) {
+	const handle = `import json, os, select
+def handle(line):
+    m = json.loads(line)
+    body = {"type": m["body"]["type"] + "_ok", "in_reply_to": m["body"]["msg_id"]}
+    if body["type"] != "init_ok": body["id"] = [m["src"], m["body"]["msg_id"]]
+    print(json.dumps({"src": m["dest"], "dest": m["src"], "body": body}), flush=True)
+`
+	const chunks = "while chunk := os.read(0, 65536): "
+	for _, c := range []struct {
+		name, loop string
+		nodes      int
+		failure    string
+	}{
+		{"chunk as a line", chunks + "handle(chunk)", 3, "further lines"},
+		{"one node", chunks + "handle(chunk)", 1, "further lines"},
+		{"after select", "while select.select([0], [], []): handle(os.read(0, 65536))", 3, "further lines"},
+		{"only the first line", chunks + "handle(chunk.splitlines()[0])", 3, "succeeded"},
+		{"split chunks", chunks + "list(map(handle, chunk.splitlines()))", 3, ""},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			long.Only(t, "it starts an interpreter")
+			if _, err := exec.LookPath("python3"); err != nil {
+				t.Skip(err)
+			}
+			test := ofGoNode("unique-ids")
+			test.Bin = filepath.Join(t.TempDir(), "n.py")
+			require.NoError(t, os.WriteFile(test.Bin, []byte(handle+c.loop), 0o644))
+			test.NodeCount = c.nodes
+			test.TimeLimit = 3
+			test.Rate = 1000
+			test.Concurrency = "9"
+			test.Availability = "total"
+			failure := firstFailure(t, test, 1)
+			require.Equal(t, c.failure == "", failure == "", failure)
+			require.Contains(t, failure, c.failure)
+		})
+	}
+}

@@ -37,6 +37,7 @@ func New(cfg Config, w *Workload, seed uint64) *Cluster {
 	c := &Cluster{State{Config: cfg, seed: seed, timeout: usualTimeout, running: make([]lockstep.Node, cfg.Nodes), ready: make([]bool, cfg.Nodes)},
 		w, make([][]byte, cfg.Nodes), make([]string, cfg.Nodes)}
 	c.resumed = map[sim.NodeID]sim.Time{}
+	c.arrivals = map[slot]int{}
 	for id := range sim.NodeID(cfg.Nodes) {
 		c.names = append(c.names, id.String())
 	}
@@ -157,6 +158,7 @@ type network struct {
 func (n *network) Route(dst []sim.Copy, p *sim.Packet, r *sim.Rand) []sim.Copy {
 	m := p.Message.(*Message)
 	if m.involvesClient() {
+		n.expect(p.To, p.Now.Add(Overhead))
 		return append(dst, sim.Copy{Delay: Overhead})
 	}
 	first := len(dst)
@@ -169,7 +171,9 @@ func (n *network) Route(dst []sim.Copy, p *sim.Packet, r *sim.Rand) []sim.Copy {
 		if dst[first+i].Delay += Overhead; m.bounces >= maxBounces {
 			dst[first+i].Delay += bounceDelay
 		}
-		n.lastArrival = max(n.lastArrival, p.Now+sim.Time(dst[first+i].Delay))
+		arrival := p.Now.Add(dst[first+i].Delay)
+		n.lastArrival = max(n.lastArrival, arrival)
+		n.expect(p.To, arrival)
 	}
 	return dst
 }

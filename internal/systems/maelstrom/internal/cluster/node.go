@@ -39,7 +39,7 @@ type node struct {
 	setup    []body     // the requests that initialize it; the first is awaiting its response
 	deadline sim.Timer  // for that response
 	held     []*Message // the clients' requests that arrived before init_ok
-	waiting  []*Message // those that arrived during a pause, which the program reads in one step
+	waiting  []*Message // those that the program will read in one step; see batch.go
 
 	second      sim.Local // the start of the second that these count
 	sent, steps int
@@ -86,10 +86,11 @@ func (n *node) Receive(env *sim.Env, _ sim.NodeID, m sim.Message) {
 		n.held = append(n.held, m.(*Message))
 		return
 	}
-	if at, hasPaused := n.resumed[n.id]; hasPaused && at == n.view.Now() && !n.AsKernel2 {
-		if len(n.waiting) == 0 {
-			env.After(0, readWaiting{}) // it fires after the other messages that have waited
-		}
+	delay, waits := n.batchDelay(m.(*Message))
+	if waits && len(n.waiting) == 0 {
+		env.After(delay, readWaiting{})
+	}
+	if waits || len(n.waiting) > 0 {
 		n.waiting = append(n.waiting, m.(*Message))
 		return
 	}
@@ -154,7 +155,7 @@ func (n *node) step(env *sim.Env, messages ...*Message) {
 			n.Failure.Symptom += ", after it read " + quoted(in.Lines[0])
 		}
 		if len(messages) > 1 {
-			n.Failure.Symptom += " and further lines that had waited during a pause"
+			n.Failure.Symptom += " and further lines that arrived with it"
 		}
 	}
 	n.checkFlood(env, out.Lines)

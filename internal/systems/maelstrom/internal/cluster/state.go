@@ -53,6 +53,7 @@ const maxBounces, bounceDelay = 10, 5 * time.Second
 const (
 	forNodes uint64 = 0x3a00 + iota
 	forOperations
+	forBatches
 )
 
 // State is what the processes of one run share, and what they leave behind.
@@ -74,6 +75,7 @@ type State struct {
 	running   []lockstep.Node              // by id; nil while a node is down
 	ready     []bool                       // the node has been initialized at least once
 	resumed   map[sim.NodeID]sim.Time      // when each node's last pause ended
+	arrivals  map[slot]int                 // the messages that are due, until the first of them arrives
 	dir       string                       // holds the nodes' working directories
 	meanwhile func(sim.Time, uint64) error // sim.Config.Meanwhile; may be nil
 	allSteps  uint64                       // of all programs
