@@ -180,7 +180,9 @@ func run(ctx context.Context, o Options) (sim.Verdict, error) {
 	if saved != nil {
 		return s.replay(ctx, saved)
 	}
-	verdict, err := s.runSeeds(ctx, outer)
+	seeds, cancel := s.beforeRaceSeeds(ctx)
+	defer cancel()
+	verdict, err := s.runSeeds(seeds, outer)
 	if err != nil && !errors.Is(err, ErrBuild) || s.FailFast && verdict != sim.Pass {
 		return verdict, err
 	}

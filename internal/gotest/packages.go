@@ -138,12 +138,11 @@ func (s *session) prepare(ctx context.Context) (err error) {
 		}
 		p.binary = binary.Path
 		p.code = binary.Code
-		if s.only != nil {
-			p.tests = s.only[p.importPath]
-			return nil
-		}
 		if err := s.listTests(ctx, p); err != nil {
 			return err
+		}
+		if s.only != nil && !p.onlySetup { // a build constraint may leave a test out of a build with the race detector
+			p.tests = filter(p.tests, func(name string) bool { return slices.Contains(s.only[p.importPath], name) })
 		}
 		if unknown := filter(s.Order, func(name string) bool { return !slices.Contains(p.tests, name) }); len(unknown) > 0 {
 			return fmt.Errorf("--order has %q, want top-level tests of %s that -run and -skip select", unknown, p.importPath)

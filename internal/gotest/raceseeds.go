@@ -2,6 +2,7 @@ package gotest
 
 import (
 	"context"
+	"fmt"
 	"io"
 	"maps"
 	"slices"
@@ -19,11 +20,27 @@ const raceSeeds = 2
 // testsByPackage holds names of top-level tests by import path.
 type testsByPackage map[string][]string
 
-// checkRaces reports the data races of the tests that have passed. It follows the report of the other seeds, since it needs a
-// build of its own. It finds nothing where the race detector is not available.
+// raceShare is the part of the budget, after the first builds, that is kept for the race detector's builds and seeds.
+const raceShare = 0.3
+
+// hasRaceSeeds reports whether checkRaces has anything to do for the tests with goroutines. A single seed or order is a replay.
+func (o *Options) hasRaceSeeds() bool {
+	return !o.Race && !o.NoRaceSeeds && o.Runs != 1 && len(o.Order) == 0
+}
+
+// beforeRaceSeeds returns the context for the seeds without the detector.
+func (s *session) beforeRaceSeeds(ctx context.Context) (context.Context, func()) {
+	if !s.hasRaceSeeds() {
+		return context.WithCancel(ctx)
+	}
+	return share(ctx, 1-raceShare)
+}
+
+// checkRaces reports the data races of the tests that have passed, and the tests that the detector could not check. It follows
+// the report of the other seeds, since it needs a build of its own.
 func (s *session) checkRaces(ctx context.Context) (sim.Verdict, error) {
-	concurrent := s.passedWithSeeds()
-	if s.Race || s.NoRaceSeeds || s.Runs == 1 || len(s.Order) > 0 || len(concurrent) == 0 {
+	concurrent := s.passedWithGoroutines()
+	if !s.hasRaceSeeds() || len(concurrent) == 0 {
 		return sim.Pass, nil
 	}
 	probe := s.withRaceDetector(concurrent)
@@ -31,22 +48,38 @@ func (s *session) checkRaces(ctx context.Context) (sim.Verdict, error) {
 	probe.JSON = false
 	probe.progress = &progress.Line{Out: io.Discard}
 	s.progress.Set("running %d seeds with the race detector", raceSeeds)
-	if probe.prepare(ctx) != nil || probe.survey(ctx) != nil || ctx.Err() != nil {
-		return sim.Pass, nil
+	err := probe.prepare(ctx)
+	builtInTime := ctx.Err() == nil
+	if err == nil && builtInTime {
+		if err := probe.survey(ctx); err != nil {
+			return sim.Undecided, fmt.Errorf("cannot run a test with the race detector: %w", err)
+		}
 	}
-	racing := probe.withRaces()
 	s.progress.Set("")
-	if len(racing) == 0 {
+	gaps := s.raceGaps(concurrent, func(importPath, test string) *raceGap {
+		switch {
+		case !builtInTime:
+			return &outOfTime
+		case err != nil:
+			return cannotBuild(err.Error())
+		}
+		return probe.gapOf(importPath, test)
+	})
+
+	racing := probe.withRaces()
+	again := s.withRaceDetector(racing)
+	again.earlierSuites = slices.Concat(s.junitSuites(), gaps.junitSuites())
+	if len(racing) == 0 && len(gaps.list) == 0 {
 		return sim.Pass, nil
 	}
-
-	again := s.withRaceDetector(racing)
-	again.earlierSuites = s.junitSuites()
-	again.remark("\nWith the race detector:\n")
-	if err := again.prepare(ctx); err != nil {
-		return sim.Undecided, err
+	if len(racing) == 0 {
+		_, err := again.concludeEarly(gaps.text(s))
+		return gaps.verdict, err
 	}
-	return again.runSeeds(ctx, ctx)
+	again.remark(gaps.text(s) + "\nWith the race detector:\n")
+	again.reuseBuilds(probe)
+	verdict, err := again.runSeeds(ctx, ctx)
+	return max(verdict, gaps.verdict), err
 }
 
 // withRaceDetector returns a session for some of the tests.
@@ -62,16 +95,39 @@ func (s *session) withRaceDetector(tests testsByPackage) *session {
 	return other
 }
 
-// passedWithSeeds returns the tests that have passed, and whose runs depend on their seeds, as those with goroutines do.
-func (s *session) passedWithSeeds() testsByPackage {
+// reuseBuilds stands in for prepare. Even a build that is cached may take longer than what is left of the budget.
+func (s *session) reuseBuilds(built *session) {
+	s.candidates = built.candidates
+	for _, p := range built.packages {
+		if tests := s.only[p.importPath]; tests != nil {
+			s.packages = append(s.packages, &pkg{
+				importPath: p.importPath,
+				dir:        p.dir,
+				module:     p.module,
+				target:     p.target,
+				shared:     p.shared,
+				testFiles:  p.testFiles,
+				changes:    p.changes,
+				binary:     p.binary,
+				code:       p.code,
+				tests:      tests,
+				onlySetup:  p.onlySetup,
+			})
+		}
+	}
+}
+
+// passedWithGoroutines returns the tests that have passed, and that can have a data race.
+func (s *session) passedWithGoroutines() testsByPackage {
+	hasProblem := func(r *record) bool { return r.class().isProblem() }
+	isConcurrent := func(r *record) bool { return r.concurrent || r.parallel }
 	tests := testsByPackage{}
 	for _, p := range s.packages {
 		for _, e := range p.series {
 			if e.grouping != alone || e.constant || p.onlySetup {
 				continue
 			}
-			hasProblem := func(r *record) bool { return r.class().isProblem() }
-			if family := p.families[e.tests[0]]; len(family) > 0 && !slices.ContainsFunc(family, hasProblem) {
+			if family := p.families[e.tests[0]]; slices.ContainsFunc(family, isConcurrent) && !slices.ContainsFunc(family, hasProblem) {
 				tests[p.importPath] = append(tests[p.importPath], e.tests[0])
 			}
 		}

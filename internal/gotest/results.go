@@ -35,6 +35,7 @@ type record struct {
 	mismatchJob         guest.Job
 	excused             tally // the failures that were put down to the simulation
 	parallel            bool
+	concurrent          bool          // a process that ran only its top-level test has started other goroutines
 	runsOnce            bool          // it cannot run twice in one process
 	knownAtFirst        bool          // with the first seed, it or a subtest had a known failure
 	exits               []outsideExit // those that it causes on its own, known or not
@@ -98,6 +99,7 @@ func (r *record) add(s *session, o *outcome, g grouping) (news bool) {
 	seed := o.in.job.Seed
 	t.runs++
 	r.parallel = r.parallel || o.parallel
+	r.concurrent = r.concurrent || !together && o.in.Concurrent
 	r.ancestors = o.ancestors
 	if exit, ok := o.outsideExit(); ok && !together && !slices.Contains(r.exits, exit) {
 		r.exits = append(r.exits, exit)

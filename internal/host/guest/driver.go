@@ -126,6 +126,7 @@ func (d *driver) serve() {
 	r.Slowed = d.machine.Slowed
 	r.BusyLoop = d.machine.BusyLoop(theNode)
 	r.Varied = d.probe.Varied()
+	r.Concurrent = d.probe.Started() > len(d.tests)-1 // the first entry stands for no test
 	r.Loops = d.loops()
 	r.Decisions = s.Decisions()
 	if d.tracer != nil {

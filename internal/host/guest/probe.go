@@ -8,6 +8,8 @@ type Probe interface {
 	RunsTests(zone any)
 	// Varied reports whether the node has done anything whose result may depend on the seed.
 	Varied() bool
+	// Started returns the number of goroutines that the node has started.
+	Started() int
 	// RotateLoops makes the loop over a map at one address, or every loop if that is 0, start at another entry.
 	RotateLoops(only uintptr, by uint64)
 	// Loops returns the addresses of the loops that have run since RotateLoops.

@@ -91,6 +91,7 @@ type Result struct {
 	Slowed       bool             // the job's BusyTime has affected the run
 	BusyLoop     *kernel.BusyLoop `json:",omitzero"`
 	Varied       bool             // the result of a single test may depend on the seed
+	Concurrent   bool             // the program has started a goroutine besides those of its tests and subtests
 	Loops        []Loop           `json:",omitzero"` // if the job has a rotation
 
 	Decisions schedule.Decisions `json:",omitzero"`
