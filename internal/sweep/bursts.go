@@ -7,6 +7,7 @@ import (
 	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/analysis/goal"
 	"lightcone/internal/analysis/meter"
+	"lightcone/internal/analysis/metrics"
 	"lightcone/internal/input/document"
 	"lightcone/internal/sweep/runs"
 	"lightcone/internal/text/readable"
@@ -32,10 +33,21 @@ func (t *telling) runText(b runs.Bursts, burst, value float64) string {
 }
 
 func (t *telling) exceptionNoun(b runs.Bursts) string {
-	if !b.IsCount {
+	if !b.IsCount || t.areSuccesses(b) {
 		return ""
 	}
 	return exceptionNouns[t.w.Table.Measures[t.metric].Name]
+}
+
+// areSuccesses reports whether failure is the usual outcome, so that the run with the largest burst is the best one.
+func (t *telling) areSuccesses(b runs.Bursts) bool {
+	switch metrics.NatureOf(t.w.Table.Measures[t.metric].Name).Form {
+	case metrics.GoodShare:
+		return !b.Lowers
+	case metrics.BadShare:
+		return b.Lowers
+	}
+	return false
 }
 
 // worstRun returns a clause on the worst of the runs.
@@ -50,7 +62,7 @@ func (t *telling) worstRun(b runs.Bursts) string {
 func (t *telling) worstRunNote() []caveats.Note {
 	points := t.where(func(p int) bool {
 		b, ok := t.w.Table.RareShare(p, t.metric)
-		return ok && b.Worst > 0 && t.means[p].Known()
+		return ok && b.Worst > 0 && !t.areSuccesses(b) && t.means[p].Known()
 	})
 	if len(points) == 0 {
 		return nil

@@ -62,6 +62,24 @@ func TestRareShareNamesItsWorstRun(t *testing.T) {
 	require.Contains(t, notes[0], "the worst of 30 runs had 3 errors, and up to 9.5 % of all runs may be worse")
 }
 
+// Three runs have a few successes, and all operations of the others fail.
+func TestRareSuccessesAreNotCalledErrors(t *testing.T) {
+	for name, isGood := range map[string]bool{meter.ErrorRateName: false, meter.AvailabilityName: true, meter.WritesName: true} {
+		w, _ := withErrors(1, 1, 3, 1)
+		w.Table.Measures[0].Name = name
+		g := sweptGoal{bounds: []goal.Bound{{Limit: 0.01, Upper: true}}}
+		if !isGood {
+			g.bounds[0] = goal.Bound{Limit: 0.99}
+			for _, r := range w.Table.Rows {
+				r.Parts[0] = r.Wholes[0] - r.Parts[0]
+				r.Values[0] = 1 - r.Values[0]
+			}
+		}
+		require.Empty(t, w.telling(0).worstRunNote(), name)
+		require.Regexp(t, `can be worse than .*%.*, and the worst of 30 runs had .*%`, w.breakEven(g, 0), name)
+	}
+}
+
 // 0.55^5 is 5 %.
 func TestFindingsCountSeedsIfTheRunsDifferInShape(t *testing.T) {
 	for _, factor := range []runs.Factor{ofCases("policy", "a", "b"), ofNumbers("nodes", 3, 5)} {

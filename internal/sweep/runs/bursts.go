@@ -29,13 +29,13 @@ type Bursts struct {
 	Worst     float64 // the largest burst, or 0
 	Allowance float64 // the unseen burst that Limit allows for
 	IsCount   bool    // the sizes count operations
+	Lowers    bool    // more exceptions lower the metric
 	// Decides indicates that Limit alone decides a bound. Too few random faults need a greater margin.
 	Decides bool
 
 	isRare     bool
 	exceptions reliability.Sums
 	isNines    bool
-	lowers     bool // more exceptions lower the metric
 }
 
 // RareShare returns the bursts of a share, or of a number of nines, if many runs of a point have no exception, or if
@@ -58,11 +58,11 @@ func (t *Table) bursts(point, metric int) (b Bursts, ok bool) {
 	b.Runs = len(s.Part)
 	b.IsCount = t.Ratio(point, metric) && t.Kind(metric) == measure.KindShare
 	b.isNines = s.Nines
-	b.lowers = t.exceptionsLower(metric, part/whole)
+	b.Lowers = t.exceptionsLower(metric, part/whole)
 	b.exceptions = reliability.Sums{Part: slices.Clone(s.Part), Whole: s.Whole, Share: true}
 	events := 0
 	for i := range s.Part {
-		if b.lowers && !s.Nines { // the sums of nines are those of the downtime already
+		if b.Lowers && !s.Nines { // the sums of nines are those of the downtime already
 			b.exceptions.Part[i] = s.Whole[i] - s.Part[i]
 		}
 		if b.exceptions.Part[i] > rounding*s.Whole[i] {
@@ -102,7 +102,7 @@ func (b Bursts) room(r Range) float64 {
 	switch {
 	case b.isNines:
 		return math.Pow(10, -r.Low)
-	case b.lowers:
+	case b.Lowers:
 		return 1 - r.Low
 	}
 	return r.High
@@ -129,7 +129,7 @@ func (b Bursts) valueOf(share float64) float64 {
 	switch {
 	case b.isNines:
 		return math.Log10(1 / share)
-	case b.lowers:
+	case b.Lowers:
 		return 1 - share
 	}
 	return share
