@@ -31,7 +31,7 @@ var layers = []string{
 	"internal/exercise/given",
 
 	// The checks of a run, the protocols, and the models of their surroundings, which a protocol must not see.
-	"sim/check/... sim/live sim/property sim/trace",
+	"sim/check/... sim/live/... sim/property sim/trace",
 	"sim/explore internal/search/abstract internal/search/untimed internal/search/typenames internal/search/harness/captured",
 	"protocols/declare internal/exercise/...",
 	"protocols/consensus protocols/kv protocols/traffic protocols/internal/...",

@@ -1,8 +1,8 @@
 // Package live runs a sim.Process, unchanged, as a node of a real cluster: with TCP, a file and the machine's clock. It is
 // meant for prototypes, demonstrations and courses; docs/live.md says what production would still need.
 //
-// [Register] declares the types of the messages and stored values, and [Encodable] lets a hunt prove that none is missing or
-// would lose a field. [Run] runs one node. [Dial] lets ordinary Go code, such as an HTTP handler, take the place of a client.
+// [Register] declares the types of the messages and stored values, and [Encodable] lets a hunt find the values that a node
+// would refuse. [Run] runs one node. [Dial] lets ordinary Go code, such as an HTTP handler, take the place of a client.
 //
 // Run hosts a sim.World in which only one node does anything, so timers, barriers and the rule that a message waits for the
 // writes before it are the engine's own. The methods of sim.Env mean this:

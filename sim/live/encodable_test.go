@@ -2,7 +2,6 @@ package live
 
 import (
 	"fmt"
-	"reflect"
 	"testing"
 	"time"
 
@@ -17,6 +16,7 @@ import (
 type (
 	hidden   struct{ Shown, secret int }
 	optional struct{ Count *int }
+	unknown  struct{}
 	wrapper  struct{ Inner any }
 	cached   struct {
 		N    int
@@ -46,19 +46,17 @@ func TestEncodableNamesWhatWouldBeLost(t *testing.T) {
 	}
 	for _, persists := range []bool{false, true} {
 		require.Contains(t, problem(hidden{1, 2}, persists), "hidden.secret is unexported")
-		require.Contains(t, problem(optional{new(0)}, persists), "optional.Count would change")
-		require.Contains(t, problem(wrapper{hidden{}}, persists), "not registered for interface: live.hidden")
-		require.Contains(t, problem(&Put{}, persists), "would change")
-		require.Contains(t, problem(lease{time.Now(), 1}, persists), "lease.Owner would change")
-		require.Equal(t, "<nil>", problem(lease{Time: time.Now()}, persists))
-		for _, fine := range []any{cached{1, 2}, optional{new(1)}, box[Put]{}, wrapper{Get{}}, "text", sim.Words{}} {
+		require.Contains(t, problem(wrapper{unknown{}}, persists), "wrapper.Inner: the type live.unknown is not registered")
+		require.Contains(t, problem(&Put{}, persists), "*live.Put is not registered")
+		for _, fine := range []any{cached{1, 2}, optional{new(0)}, lease{time.Now(), 1}, box[Put]{}, wrapper{Get{}}, "text", sim.Words{}} {
 			require.Equal(t, "<nil>", problem(fine, persists))
 		}
 	}
 	require.PanicsWithValue(t, "live: Register: live.hidden.secret is unexported and would be lost; export it, or tag it `live:\"-\"`",
 		func() { Register(hidden{}) })
-	name, _ := nameOfType.Load(reflect.TypeFor[box[Put]]())
-	require.Equal(t, "box[Put]", name)
+	frame, err := newEncoder(maxMessage).append(nil, letter{box[Put]{}})
+	require.NoError(t, err)
+	require.Contains(t, string(frame), "box[Put]")
 }
 
 func TestTwoTypesCannotShareAName(t *testing.T) {

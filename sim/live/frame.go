@@ -3,14 +3,13 @@ package live
 import (
 	"bytes"
 	"encoding/binary"
-	"encoding/gob"
 	"errors"
 	"fmt"
 	"hash/crc32"
 	"io"
 )
 
-// A connection and a file are each one gob stream, with a frame for each value:
+// A connection and a file each carry one stream of package codec, in frames:
 //
 //	mark, length of the content, checksum of the content, checksum of those three, content, mark
 //
@@ -29,32 +28,6 @@ var (
 	errDamaged  = errors.New("damaged frame")
 )
 
-// An encoder makes frames. It must not be used after an error.
-type encoder struct {
-	limit   int // for the content of a frame
-	content bytes.Buffer
-	gob     *gob.Encoder
-}
-
-func newEncoder(limit int) *encoder {
-	e := &encoder{limit: limit}
-	e.gob = gob.NewEncoder(&e.content)
-	return e
-}
-
-// append adds the frame of a value to some bytes.
-func (e *encoder) append(frames []byte, v any) ([]byte, error) {
-	e.content.Reset()
-	if err := e.gob.Encode(v); err != nil {
-		return frames, fmt.Errorf("%w; see live.Register", err)
-	}
-	content := e.content.Bytes()
-	if len(content) > e.limit {
-		return frames, fmt.Errorf("%w: %d bytes, want at most %d", errTooLarge, len(content), e.limit)
-	}
-	return appendFrame(frames, content), nil
-}
-
 func appendFrame(frames, content []byte) []byte {
 	start := len(frames)
 	frames = append(frames, mark)
@@ -72,47 +45,33 @@ func contentSize(b []byte) (size int64, ok bool) {
 	return int64(binary.BigEndian.Uint32(b[1:])), true
 }
 
-// A decoder reads frames. It must not be used after an error.
-type decoder struct {
-	r       io.Reader
-	limit   int
-	content bytes.Buffer
-	gob     *gob.Decoder
-}
-
-func newDecoder(r io.Reader, limit int) *decoder {
-	d := &decoder{r: r, limit: limit}
-	d.gob = gob.NewDecoder(&d.content)
-	return d
-}
-
-// decode reads a value, and returns the size of its frame. It returns io.EOF only between frames.
-func (d *decoder) decode(v any) (int, error) {
+// readFrame replaces the content of a buffer with that of the next frame. It returns io.EOF only between frames.
+func readFrame(r io.Reader, content *bytes.Buffer, limit int) error {
 	var header [headerSize]byte
-	if n, err := io.ReadFull(d.r, header[:]); err != nil {
-		return 0, incomplete(n, err)
+	if n, err := io.ReadFull(r, header[:]); err != nil {
+		return incomplete(n, err)
 	}
 	size, ok := contentSize(header[:])
 	switch {
 	case !ok:
-		return 0, fmt.Errorf("%w: it has no valid header", errDamaged)
-	case size > int64(d.limit):
-		return 0, fmt.Errorf("frame %w: %d bytes, want at most %d", errTooLarge, size, d.limit)
+		return fmt.Errorf("%w: it has no valid header", errDamaged)
+	case size > int64(limit):
+		return fmt.Errorf("frame %w: %d bytes, want at most %d", errTooLarge, size, limit)
 	}
-	d.content.Reset()
-	if n, err := io.CopyN(&d.content, d.r, size+1); err != nil { // the buffer grows only with what really arrives
-		return 0, incomplete(headerSize+int(n), err)
+	content.Reset()
+	if n, err := io.CopyN(content, r, size+1); err != nil { // the buffer grows only with what really arrives
+		return incomplete(headerSize+int(n), err)
 	}
-	last := d.content.Bytes()[size]
-	d.content.Truncate(int(size))
-	if last != mark || checksum(d.content.Bytes()) != binary.BigEndian.Uint32(header[5:]) {
-		return 0, fmt.Errorf("%w: wrong checksum", errDamaged)
+	last := content.Bytes()[size]
+	content.Truncate(int(size))
+	if last != mark || checksum(content.Bytes()) != binary.BigEndian.Uint32(header[5:]) {
+		return fmt.Errorf("%w: wrong checksum", errDamaged)
 	}
-	if err := d.gob.Decode(v); err != nil {
-		return 0, fmt.Errorf("cannot decode a frame: %v; see live.Register", err)
-	}
-	return headerSize + int(size) + 1, nil
+	return nil
 }
+
+// frameSize returns the length of a frame with that many bytes of content.
+func frameSize(content int) int { return headerSize + content + 1 }
 
 func incomplete(have int, err error) error {
 	if have == 0 {

@@ -5,7 +5,9 @@ import (
 	"crypto/tls"
 	"fmt"
 	"net"
+	"os"
 	"sync"
+	"syscall"
 	"time"
 
 	"lightcone/sim"
@@ -133,6 +135,9 @@ func (l *link) serve() error {
 			return fmt.Errorf("sending to %v: %w", l.to, err)
 		}
 		spare = frames
+		if cap(spare) > maxIdleBuffer {
+			spare = nil
+		}
 		select {
 		case <-l.ready:
 		case <-ctx.Done():
@@ -141,8 +146,18 @@ func (l *link) serve() error {
 	}
 }
 
+// limitRetransmission makes a socket fail once its data has gone unacknowledged for ackTimeout, so that the link connects anew.
+// TCP doubles its pause with each retransmission. After a partition, a link would stay silent for about as long again.
+func limitRetransmission(_, _ string, socket syscall.RawConn) error {
+	var err error
+	if failed := socket.Control(func(fd uintptr) { err = setAckTimeout(fd) }); failed != nil {
+		return failed
+	}
+	return os.NewSyscallError("setsockopt", err)
+}
+
 func (l *link) dial() (net.Conn, error) {
-	dialer := &net.Dialer{Timeout: helloTimeout}
+	dialer := &net.Dialer{Timeout: helloTimeout, Control: limitRetransmission}
 	if l.TLS == nil {
 		return dialer.DialContext(l.ctx, "tcp", l.Addrs[l.to])
 	}

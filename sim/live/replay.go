@@ -1,45 +1,143 @@
 package live
 
 import (
+	"bufio"
 	"bytes"
 	"errors"
 	"fmt"
 	"io"
+	"math"
+
+	"lightcone/sim/live/internal/codec"
 )
 
 const (
 	formatName = "lightcone live "
-	formatLine = formatName + "1\n"
+	formatLine = formatName + "2\n"
+	gobLine    = formatName + "1\n" // that format has a frame of encoding/gob for each commit
 )
 
-// replay passes the writes of a file to a function, and returns its first commit. It drops a torn tail, and refuses any
-// other damage.
-func replay(data []byte, apply func([]write)) (first commit, _ error) {
-	if !bytes.HasPrefix(data, []byte(formatLine)) {
-		line, _, _ := bytes.Cut(data, []byte("\n"))
-		if version, ok := bytes.CutPrefix(line, []byte(formatName)); ok {
-			return first, fmt.Errorf("at byte 0: the file has format %.10q, want 1; use the version of lightcone that wrote it", version)
-		}
-		return first, errors.New("at byte 0: the file is damaged, or not the state of a node")
+// replay passes the writes of a file to a function, and returns its first commit without the writes. It drops a torn tail, and
+// refuses any other damage.
+func replay(file *io.SectionReader, apply func([]write)) (first commit, _ error) {
+	frames := &stateReader{file: file, in: bufio.NewReader(file)}
+	decode, err := frames.readFormat()
+	if err != nil {
+		return first, fmt.Errorf("at byte 0: %w", err)
 	}
-	in := newDecoder(bytes.NewReader(data[len(formatLine):]), maxState)
-	for offset := len(formatLine); ; {
+	for isFirst := true; ; isFirst = false {
 		var c commit
-		size, err := in.decode(&c)
-		isFirst := offset == len(formatLine) // that frame was synced before the file got its name
-		switch {
-		case !isFirst && (err == io.EOF || errors.Is(err, errDamaged) && isTorn(data, offset)):
+		switch err := decode(&c); {
+		case errors.Is(err, errTail) && !isFirst: // the first commit was synced before the file got its name
 			return first, nil
 		case err != nil:
-			return first, fmt.Errorf("at byte %d: %w", offset, err)
-		case isFirst && len(data) != fileSize(offset+size):
-			return first, fmt.Errorf("at byte %d: the file ends, want %d bytes", len(data), fileSize(offset+size))
+			return first, fmt.Errorf("at byte %d: %w", frames.start, err)
+		case isFirst && file.Size() != fileSize(frames.end):
+			return first, fmt.Errorf("at byte %d: the file ends, want %d bytes", file.Size(), fileSize(frames.end))
 		case isFirst:
-			first = c
+			first = commit{Owner: c.Owner, Incarnation: c.Incarnation}
 		}
 		apply(c.Writes)
-		offset += size
 	}
+}
+
+// stateReader reads the contents of a file's frames as one stream.
+type stateReader struct {
+	file       *io.SectionReader
+	in         *bufio.Reader // reads file
+	content    bytes.Buffer  // the rest of the current frame
+	start, end int64         // of that frame in the file
+}
+
+// errTail says that only zeros are left, or a write that a crash has torn.
+var errTail = errors.New("the data ends")
+
+// readFormat reads the first line, and returns the function that decodes a commit of that format.
+func (r *stateReader) readFormat() (decode func(*commit) error, _ error) {
+	line, err := r.in.ReadSlice('\n')
+	if err != nil && err != io.EOF && err != bufio.ErrBufferFull {
+		return nil, err
+	}
+	r.end = int64(len(line))
+	switch string(line) {
+	case formatLine:
+		stream := codec.NewDecoder(r)
+		return func(c *commit) error { return stream.Decode(c, r.file.Size()) }, nil
+	case gobLine:
+		stream := codec.NewGobDecoder()
+		return func(c *commit) error {
+			if err := r.nextFrame(); err != nil {
+				return err
+			}
+			return stream.Decode(r.content.Bytes(), c)
+		}, nil
+	}
+	if version, ok := bytes.CutPrefix(bytes.TrimSpace(line), []byte(formatName)); ok {
+		return nil, fmt.Errorf("the file has format %.10q, want 1 or 2; use the version of lightcone that wrote it", version)
+	}
+	return nil, errors.New("the file is damaged, or not the state of a node")
+}
+
+func (r *stateReader) Read(b []byte) (int, error) {
+	if err := r.fill(); err != nil {
+		return 0, err
+	}
+	return r.content.Read(b)
+}
+
+func (r *stateReader) ReadByte() (byte, error) {
+	if err := r.fill(); err != nil {
+		return 0, err
+	}
+	return r.content.ReadByte()
+}
+
+func (r *stateReader) fill() error {
+	for r.content.Len() == 0 {
+		if err := r.nextFrame(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (r *stateReader) nextFrame() error {
+	r.start = r.end
+	err := readFrame(r.in, &r.content, math.MaxInt32)
+	r.end += int64(frameSize(r.content.Len()))
+	if err == io.EOF {
+		return errTail
+	}
+	if !errors.Is(err, errDamaged) {
+		return err
+	}
+	tail, failed := readTail(r.file, r.start-r.start%sectorSize)
+	if failed != nil {
+		return failed
+	}
+	if isTorn(tail, int(r.start%sectorSize)) {
+		return errTail
+	}
+	return err
+}
+
+// readTail returns a file from the start of some sector on. Of the zeros at the end, which may be half of the file, it keeps
+// only enough to show that they are there.
+func readTail(file *io.SectionReader, from int64) ([]byte, error) {
+	block := make([]byte, len(zeros))
+	end := from
+	for at := from; at < file.Size(); at += int64(len(block)) {
+		n, err := file.ReadAt(block, at)
+		if err != nil && err != io.EOF {
+			return nil, err
+		}
+		if !bytes.Equal(block[:n], zeros[:n]) {
+			end = at + int64(n)
+		}
+	}
+	tail := make([]byte, min(end+2*sectorSize, file.Size())-from)
+	_, err := io.ReadFull(io.NewSectionReader(file, from, int64(len(tail))), tail)
+	return tail, err
 }
 
 // sectorSize is the least that a disk writes at once.

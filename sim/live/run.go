@@ -13,7 +13,8 @@ import (
 )
 
 // Run runs p, which must be new, until ctx ends, and then returns nil. It returns an error at once if a handler panics, if a
-// write or a sync fails, or if the process sends a type that is not registered. To the protocol, each of these is a crash.
+// write or a sync fails, or if the process sends or stores a value that would not come back as it is, such as one whose type is
+// not registered. To the protocol, each of these is a crash.
 func Run(ctx context.Context, cfg Config, p sim.Process) error {
 	if cfg.Dir == "" {
 		return errors.New("live: Config.Dir is empty, want a directory; even a process without writes must count its restarts")
@@ -48,13 +49,10 @@ type node struct {
 	started time.Time
 
 	isBooted bool
-	unsynced []write // for the next sync
-	syncing  int     // the writes in the sync that is in flight
-	err      error   // of a message that cannot be sent
+	arrivals []arrival // taken from the inbox, and not yet handled
+	backlog  backlog
+	err      error // of a message that cannot be sent, or a value that cannot be stored
 }
-
-// maxUnsynced is the number of writes at which the node stops handling events until its disk has caught up.
-const maxUnsynced = 1 << 14
 
 func (n *node) serve(ctx context.Context) error {
 	var syncer sync.WaitGroup
@@ -71,18 +69,19 @@ func (n *node) serve(ctx context.Context) error {
 	alarm := time.NewTimer(0)
 	defer alarm.Stop()
 	for {
+		n.handleArrivals()
 		if err := n.world.RunUntil(max(n.now(), n.world.Now()+1)); err != nil || n.err != nil {
 			return errors.Join(err, n.err)
 		}
-		if n.syncing == 0 && len(n.unsynced) > 0 {
-			n.syncing = len(n.unsynced)
-			batches <- n.unsynced
-			n.unsynced = nil
+		if batch := n.backlog.beginSync(); batch != nil {
+			batches <- batch
 		}
 		alarm.Reset(n.world.NextTime().Sub(n.now()))
 		timers, messages := alarm.C, n.peers.inbox.ready
-		if len(n.unsynced) >= maxUnsynced {
+		if n.backlog.isFull() {
 			timers, messages = nil, nil
+		} else if len(n.arrivals) > 0 { // the state has grown since handleArrivals, and with it the backlog's limit
+			continue
 		}
 		// The world keeps any error of these calls, and RunUntil returns it.
 		select {
@@ -90,16 +89,24 @@ func (n *node) serve(ctx context.Context) error {
 			return nil
 		case <-timers:
 		case <-messages:
-			for _, a := range n.peers.inbox.take() {
-				_ = n.world.Inject(a.from, n.ID, a.message)
-			}
+			n.arrivals = n.peers.inbox.take()
 		case err := <-synced:
 			if err != nil { // a failed sync is never retried, since the kernel may have dropped the pages
 				return err
 			}
-			_ = n.world.ReleaseWrites(n.ID, n.syncing)
-			n.syncing = 0
+			_ = n.world.ReleaseWrites(n.ID, n.backlog.endSync())
 		}
+	}
+}
+
+// handleArrivals delivers one message at a time, since any of them may fill the backlog. The world keeps any error.
+func (n *node) handleArrivals() {
+	for len(n.arrivals) > 0 && !n.backlog.isFull() {
+		a := n.arrivals[0]
+		n.arrivals[0] = arrival{} // lets the garbage collector free the message
+		n.arrivals = n.arrivals[1:]
+		_ = n.world.Inject(a.from, n.ID, a.message)
+		_ = n.world.RunUntil(n.world.Now() + 1)
 	}
 }
 
@@ -157,11 +164,16 @@ func (n *node) Wants(k sim.Kind) bool { return k == sim.Persist || k == sim.Note
 
 // Observe collects the writes, and passes on the notes.
 func (n *node) Observe(e *sim.Event) {
-	switch {
-	case e.Kind == sim.Note:
+	if e.Kind == sim.Note {
 		n.Note(e.Value)
-	case n.isBooted:
-		n.unsynced = append(n.unsynced, write{e.Text, e.Value})
+		return
+	}
+	record := n.backlog.add
+	if !n.isBooted { // the value comes from the file
+		record = n.backlog.addDurable
+	}
+	if err := record(write{e.Text, e.Value}); err != nil && n.err == nil {
+		n.err = fmt.Errorf("live: storing a %T under %q: %w", e.Value, e.Text, err)
 	}
 }
 

@@ -16,10 +16,9 @@ import (
 func storedIn(t *testing.T, dir string) map[string]any {
 	data, err := os.ReadFile(filepath.Join(dir, stateFile))
 	require.NoError(t, err)
-	s := &store{values: map[string]any{}}
-	_, err = replay(data, s.apply)
+	values, err := valuesIn(data)
 	require.NoError(t, err)
-	return s.values
+	return values
 }
 
 func TestOnlyMessagesAfterAWriteWaitForIt(t *testing.T) {
@@ -97,7 +96,7 @@ func TestMistakesOfTheProcessStopTheNode(t *testing.T) {
 	for want, init := range map[string]func(*sim.Env){
 		"oops":                           func(*sim.Env) { panic("oops") },
 		"sending a live.unregistered to": func(env *sim.Env) { env.Send(1, unregistered{}) },
-		"storing the state":              func(env *sim.Env) { env.Persist("k", unregistered{}) },
+		`a live.unregistered under "k"`:  func(env *sim.Env) { env.Persist("k", unregistered{}) },
 	} {
 		cfg, _ := onLoopback(t, 2)
 		require.ErrorContains(t, runOnce(cfg, init), want)

@@ -95,9 +95,9 @@ func TestTheHuntCatchesPlantedMistakes(t *testing.T) {
 	out, err := hunt(t)
 	require.NoError(t, err, out)
 	for name, mistake := range map[string]struct{ file, correct, wrong string }{
-		"no sync of the file":      {"store.go", "return syncData(s.file)", "return nil"},
+		"no sync of the file":      {"statewriter.go", "return syncData(w.file)", "return nil"},
 		"no sync of the directory": {"store.go", "return s.dir.Sync()", "return nil"},
-		"an early message":         {"run.go", "n.syncing = len(n.unsynced)", "n.syncing = len(n.unsynced); n.world.ReleaseWrites(n.ID, n.syncing)"},
+		"an early message":         {"run.go", "batches <- batch", "n.world.ReleaseWrites(n.ID, n.backlog.syncing.count); batches <- batch"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			source, err := os.ReadFile(mistake.file)

@@ -1,32 +1,37 @@
 package live
 
 import (
+	"bufio"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"lightcone/sim/live/internal/codec"
 )
 
-// store is a node's durable state, in one file. The file has a line with its format, a frame with all values, a frame for
-// each sync, and then zeros. A crash keeps or loses the writes of a frame together.
+// store is a node's durable state, in one file. The file has a line with its format, a commit with all values, a commit for
+// each batch of writes, and then zeros. A crash keeps or loses the writes of a commit together.
+//
+// Each commit begins a frame, and a large one takes several. So no buffer grows with the state, and the state has no limit.
 //
 // The zeros are written beforehand. A sync then has no new length to store, and a crash cannot expose garbage that would look
 // like damage.
 type store struct {
 	path   string
 	dir    *os.File // locked
-	file   *os.File
-	out    *encoder
-	buffer []byte
-	room   int // the zeros that are left
+	file   *stateWriter
+	buffer *bufio.Writer  // collects the content of the file's next frame
+	out    *codec.Encoder // writes to buffer
 
 	owner       string
 	incarnation int
 	values      map[string]any
 }
 
-// commit is the content of a frame. Only the first has an owner and an incarnation.
+// commit is a unit of the file. Only the first has an owner and an incarnation.
 type commit struct {
 	Owner       string
 	Incarnation int
@@ -38,13 +43,7 @@ type write struct {
 	Value any // nil removes the key
 }
 
-const (
-	stateFile = "state"
-	maxState  = 1 << 30 // bytes, for all values together
-)
-
-// fileSize returns the length of a file whose first frame ends at some offset. It is part of the format.
-func fileSize(firstEnd int) int { return 2*firstEnd + 128<<10 }
+const stateFile = "state"
 
 // openStore reads a node's state, and durably begins its next incarnation.
 func openStore(cfg Config) (*store, error) {
@@ -66,9 +65,9 @@ func (s *store) load(cfg Config) (err error) {
 			return err
 		}
 	}
-	var data []byte
+	var file *os.File
 	if s.dir, err = lockDir(cfg.Dir); err == nil {
-		data, err = os.ReadFile(s.path)
+		file, err = os.Open(s.path)
 	}
 	switch isMissing := errors.Is(err, fs.ErrNotExist); {
 	case isMissing && cfg.FirstStart:
@@ -78,7 +77,12 @@ func (s *store) load(cfg Config) (err error) {
 	case err != nil:
 		return err
 	}
-	first, err := replay(data, s.apply)
+	defer file.Close()
+	info, err := file.Stat()
+	if err != nil {
+		return err
+	}
+	first, err := replay(io.NewSectionReader(file, 0, info.Size()), s.apply)
 	switch {
 	case err != nil:
 		return fmt.Errorf("%s: %w", s.path, err)
@@ -130,36 +134,25 @@ func (s *store) commit(writes []write) error {
 	return nil
 }
 
-func (s *store) append(writes []write) (err error) {
-	if s.buffer, err = s.out.append(s.buffer[:0], commit{Writes: writes}); err != nil {
-		return err
-	}
-	if s.room -= len(s.buffer); s.room < 0 {
+func (s *store) append(writes []write) error {
+	err := s.encode(commit{Writes: writes})
+	if errors.Is(err, errNoRoom) { // the file may now end in a part of the commit, as after a crash
 		return s.compact()
 	}
-	if _, err := s.file.Write(s.buffer); err != nil {
+	return err
+}
+
+func (s *store) encode(c commit) error {
+	if err := s.out.Encode(c); err != nil {
 		return err
 	}
-	return syncData(s.file)
+	return s.buffer.Flush()
 }
 
 // compact replaces the file with one that has only the current values.
 func (s *store) compact() error {
-	all := commit{Owner: s.owner, Incarnation: s.incarnation}
-	all.Writes = make([]write, 0, len(s.values))
-	for key, value := range s.values { // the keys are distinct, so their order does not matter
-		all.Writes = append(all.Writes, write{key, value})
-	}
-	s.out = newEncoder(maxState)
-	first, err := s.out.append([]byte(formatLine), all)
-	if err != nil {
-		return err
-	}
-	s.room = fileSize(len(first)) - len(first)
-
-	s.file.Close()
 	temporary := s.path + ".new"
-	if s.file, err = createFile(temporary, first, s.room); err != nil {
+	if err := s.create(temporary); err != nil {
 		os.Remove(temporary) // it may have filled the disk
 		return err
 	}
@@ -169,23 +162,30 @@ func (s *store) compact() error {
 	return s.dir.Sync()
 }
 
-// createFile returns a durable file with some data and then zeros, at which the next write begins.
-func createFile(path string, data []byte, zeros int) (*os.File, error) {
-	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
-	if err != nil {
-		return nil, err
+// create continues the store in a new, durable file.
+func (s *store) create(path string) (err error) {
+	all := commit{Owner: s.owner, Incarnation: s.incarnation}
+	all.Writes = make([]write, 0, len(s.values))
+	for key, value := range s.values { // the keys are distinct, so their order does not matter
+		all.Writes = append(all.Writes, write{key, value})
 	}
-	if _, err := file.Write(data); err != nil {
-		return file, err
+	s.file.close()
+	if s.file, err = createState(path); err != nil {
+		return err
 	}
-	if _, err := file.WriteAt(make([]byte, zeros), int64(len(data))); err != nil {
-		return file, err
+	if s.buffer == nil {
+		s.buffer = bufio.NewWriterSize(s.file, maxFileFrame)
 	}
-	return file, file.Sync()
+	s.buffer.Reset(s.file)
+	s.out = codec.NewEncoder(s.buffer)
+	if err := s.encode(all); err != nil {
+		return err
+	}
+	return s.file.reserve()
 }
 
 // close accepts files that were never opened. Every write has been synced, so an error would mean nothing.
 func (s *store) close() {
-	s.file.Close()
+	s.file.close()
 	s.dir.Close()
 }

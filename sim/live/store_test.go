@@ -2,6 +2,9 @@ package live
 
 import (
 	"bytes"
+	"fmt"
+	"io"
+	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -10,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/internal/testkit/mutants"
+	"lightcone/sim"
 )
 
 // written returns a file with three commits, and the offsets at which its four frames end.
@@ -24,18 +28,21 @@ func written(t *testing.T) (data []byte, ends []int) {
 		}
 		data, err = os.ReadFile(s.path)
 		require.NoError(t, err)
-		ends = append(ends, len(data)-s.room)
+		ends = append(ends, int(s.file.end))
 	}
 	return data, ends
 }
 
 func latestIn(data []byte) (number int, err error) {
-	_, err = replay(data, func(writes []write) {
-		for _, w := range writes {
-			number = w.Value.(Put).Number
-		}
-	})
-	return number, err
+	values, err := valuesIn(data)
+	latest, _ := values["k"].(Put)
+	return latest.Number, err
+}
+
+func valuesIn(data []byte) (map[string]any, error) {
+	s := &store{values: map[string]any{}}
+	_, err := replay(io.NewSectionReader(bytes.NewReader(data), 0, int64(len(data))), s.apply)
+	return s.values, err
 }
 
 func TestOnlyATornTailIsDropped(t *testing.T) {
@@ -69,9 +76,9 @@ func TestOnlyATornTailIsDropped(t *testing.T) {
 func TestAFileOfAnotherFormatIsRefused(t *testing.T) {
 	cfg, _ := onLoopback(t, 1)
 	require.NoError(t, makeDir(cfg.Dir))
-	require.NoError(t, os.WriteFile(cfg.Dir+"/state", []byte("lightcone live 2\n"), 0o600))
+	require.NoError(t, os.WriteFile(cfg.Dir+"/state", []byte("lightcone live 3\n"), 0o600))
 	_, err := openStore(cfg)
-	require.ErrorContains(t, err, cfg.Dir+`/state: at byte 0: the file has format "2"`)
+	require.ErrorContains(t, err, cfg.Dir+`/state: at byte 0: the file has format "3"`)
 }
 
 func TestCompactionBoundsTheFile(t *testing.T) {
@@ -92,12 +99,68 @@ func TestCompactionBoundsTheFile(t *testing.T) {
 	}
 }
 
+// The state and each commit exceed the largest frame, which is the only limit that the file has.
+func TestAStateOfManyFramesOpens(t *testing.T) {
+	cfg, _ := onLoopback(t, 1)
+	want := map[string]any{}
+	for round := range 3 {
+		cfg.FirstStart = round == 0
+		require.NoError(t, runOnce(cfg, func(env *sim.Env) {
+			for key, value := range want {
+				got, _ := env.Recall(key)
+				require.True(t, got == value, key)
+			}
+			key := fmt.Sprint(round)
+			want[key] = strings.Repeat(key, (4-round)*maxFileFrame/3)
+			env.Persist(key, want[key])
+		}))
+	}
+	require.True(t, maps.Equal(want, storedIn(t, cfg.Dir)))
+}
+
+func TestACommitOfSeveralFramesIsKeptOrLostWhole(t *testing.T) {
+	cfg, _ := onLoopback(t, 1)
+	s, err := openStore(cfg)
+	require.NoError(t, err)
+	defer s.close()
+	require.NoError(t, s.commit([]write{{"k", Put{Number: 1}}, {"room", strings.Repeat("x", 3*maxFileFrame/2)}}))
+	start := int(s.file.end)
+	require.NoError(t, s.commit([]write{{"k", Put{Number: 2}}, {"large", strings.Repeat("x", maxFileFrame)}}))
+	data, err := os.ReadFile(s.path)
+	require.NoError(t, err)
+	latestWithout := func(from, to int) (int, error) {
+		damaged := slices.Clone(data)
+		clear(damaged[from:to])
+		return latestIn(damaged)
+	}
+	second := start + frameSize(maxFileFrame)
+	for from, want := range map[int]int{start + 1000: 1, second: 1, int(s.file.end): 2} {
+		latest, err := latestWithout(from, len(data))
+		require.NoError(t, err)
+		require.Equal(t, want, latest)
+	}
+	_, err = latestWithout(start+1000, second)
+	require.ErrorIs(t, err, errDamaged, "the first frame was synced before the second was written")
+}
+
+// A node learns that a commit does not fit only after it has written a part. It may crash before it has replaced the file.
+func TestAFileOpensAfterACommitThatWasLongerThanItself(t *testing.T) {
+	cfg, _ := onLoopback(t, 1)
+	s, err := openStore(cfg)
+	require.NoError(t, err)
+	defer s.close()
+	require.NoError(t, s.commit([]write{{"k", Put{1, strings.Repeat("x", maxFileFrame)}}}))
+	require.ErrorIs(t, s.encode(commit{Writes: []write{{"k", Put{2, strings.Repeat("x", 3*maxFileFrame)}}}}), errNoRoom)
+	require.Equal(t, 1, storedIn(t, cfg.Dir)["k"].(Put).Number)
+}
+
 func FuzzFrames(f *testing.F) {
 	out := newEncoder(maxMessage)
 	frames, _ := out.append(nil, letter{Put{1, "x"}})
 	frames, _ = out.append(frames, letter{Get{2}})
 	mutants.Add(f, frames)
 	mutants.Add(f, frames[headerSize:])
+	mutants.Add(f, gobContent(f, commit{Writes: []write{{"k", Put{1, "x"}}}}))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		// A random change breaks a checksum, so the data is also tried as the content of a valid frame.
 		for _, stream := range [][]byte{data, appendFrame(nil, data)} {
@@ -110,8 +173,10 @@ func FuzzFrames(f *testing.F) {
 				read += size
 			}
 			require.LessOrEqual(t, read, len(stream))
-			_, err := replay(append([]byte(formatLine), stream...), func([]write) {})
-			require.Error(t, err, "no such file has its zeros")
+			for _, line := range []string{formatLine, gobLine} {
+				_, err := valuesIn(append([]byte(line), stream...))
+				require.Error(t, err, "no such file has its zeros")
+			}
 		}
 	})
 }

@@ -24,10 +24,11 @@ const (
 
 	helloTimeout = 5 * time.Second
 	stallTimeout = 30 * time.Second // for the rest of a frame
+	ackTimeout   = 5 * time.Second  // for TCP's acknowledgment of sent data; see limitRetransmission
 	retryAfter   = 20 * time.Millisecond
 )
 
-// A connection carries a hello and then letters, in one direction. The letters are a gob stream of their own.
+// A connection carries a hello and then letters, in one direction. The letters are a stream of their own.
 type (
 	hello struct {
 		Cluster        string
