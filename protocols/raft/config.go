@@ -40,7 +40,8 @@ type Config struct {
 	DriftBound    int           // for ReadLease: every clock's rate is within DriftBound parts per million of true time
 	LeaseMargin   time.Duration // for ReadLease: the lease ends this much sooner than the drift bound requires
 
-	SnapshotEvery int           // applied entries between snapshots (§5.1.2); 0 means no snapshots
+	SnapshotEvery int           // applied entries between snapshots (§5.1.2); 0 means none by count
+	SnapshotBytes int           // bytes of applied entries between snapshots, by sim.SizeOf for a proposal, or half the latest snapshot's size if that is more (§5.1.2); 0 means none by size
 	SnapshotKeep  int           // entries before a snapshot that stay in the log, for followers that are only slightly behind
 	SnapshotChunk int           // bytes per InstallSnapshot; default 4096
 	CatchUpRounds int           // rounds that a new server gets to catch up, or it is not added (§4.2.1); default 10
@@ -87,6 +88,9 @@ func (c Config) withDefaults() Config {
 	return c
 }
 
+// takesSnapshots reports whether a server ever compacts its log.
+func (c Config) takesSnapshots() bool { return c.SnapshotEvery != 0 || c.SnapshotBytes != 0 }
+
 // Validate reports every problem with the configuration.
 func (c Config) Validate() error {
 	var errs []error
@@ -103,6 +107,7 @@ func (c Config) Validate() error {
 		{"MaxBatch", c.MaxBatch},
 		{"Window", c.Window},
 		{"SnapshotEvery", c.SnapshotEvery},
+		{"SnapshotBytes", c.SnapshotBytes},
 		{"SnapshotKeep", c.SnapshotKeep},
 		{"SnapshotChunk", c.SnapshotChunk},
 		{"CatchUpRounds", c.CatchUpRounds},

@@ -38,6 +38,36 @@ func TestSessionsSurviveInTheSnapshot(t *testing.T) {
 	require.Equal(t, "aa", executed(raft.SessionsNotInSnapshot))
 }
 
+func TestSnapshotsBySize(t *testing.T) {
+	const puts = 40
+	snapshots := func(limit, valueSize int, kind check.Kind) (taken int) {
+		s := play(t, raft.Config{Servers: 3, SnapshotBytes: limit})
+		s.w.Observe(sim.ObserverFunc(func(e *sim.Event) {
+			if _, ok := e.Value.(raft.SnapshotTaken); ok && e.Node == 0 {
+				taken++
+			}
+		}))
+		s.elect(0, 1, 2)
+		s.together()
+		for range puts {
+			s.ask(0, kv.Op{Kind: kind, Key: "x", Value: strings.Repeat("v", valueSize)})
+			s.run(4 * hop)
+		}
+		require.Empty(t, s.violated())
+		return taken
+	}
+	require.Zero(t, snapshots(10_000, 10, check.Put))
+	require.Equal(t, puts/10, snapshots(10_000, 1000, check.Put))
+	require.Equal(t, puts/2, snapshots(10_000, 5000, check.Put))
+
+	// A state that grows must grow by half between two snapshots. An entry is a little larger than its value.
+	var want int
+	for size := 1; size <= puts; size += (size + 1) / 2 {
+		want++
+	}
+	require.InDelta(t, want, snapshots(1, 5000, check.Append), 1)
+}
+
 // A snapshot is resent while the first copy is in flight. The late copy arrives after the follower has acknowledged
 // later entries (figure 5.3, step 6).
 func TestLateSnapshotUndoesNothing(t *testing.T) {

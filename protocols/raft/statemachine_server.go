@@ -69,7 +69,7 @@ func (c Config) ignoredSettings() (errs []error) {
 	const (
 		forReads     = "only the key-value store reads without the log; propose reads as commands"
 		forSessions  = "only the key-value store has sessions; keep your own in the state machine"
-		forSnapshots = "without SnapshotEvery, there are no snapshots"
+		forSnapshots = "without SnapshotEvery or SnapshotBytes, there are no snapshots"
 	)
 	for _, setting := range []struct {
 		name  string
@@ -81,8 +81,8 @@ func (c Config) ignoredSettings() (errs []error) {
 		{"DriftBound", c.DriftBound != 0, forReads},
 		{"LeaseMargin", c.LeaseMargin != 0, forReads},
 		{"SessionExpiry", c.SessionExpiry != 0, forSessions},
-		{"SnapshotKeep", c.SnapshotKeep != 0 && c.SnapshotEvery == 0, forSnapshots},
-		{"SnapshotChunk", c.SnapshotChunk != 0 && c.SnapshotEvery == 0, forSnapshots},
+		{"SnapshotKeep", c.SnapshotKeep != 0 && !c.takesSnapshots(), forSnapshots},
+		{"SnapshotChunk", c.SnapshotChunk != 0 && !c.takesSnapshots(), forSnapshots},
 		{"Bug", slices.Contains(storeBugs, c.Bug), "that bug lies in the key-value store"},
 	} {
 		if setting.isSet {
