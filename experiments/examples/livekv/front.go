@@ -16,7 +16,20 @@ const (
 	maxValue = 64 << 10
 )
 
-const patience = 5 * time.Second
+const (
+	patience     = 5 * time.Second  // for a majority to answer
+	readTimeout  = 10 * time.Second // for a client to send a request
+	replyTimeout = 5 * time.Second  // for a client to read the response
+)
+
+// newFront returns a server that closes the connections of clients that stop sending or reading.
+func newFront(c *client) *http.Server {
+	return &http.Server{
+		Handler:      handler(c),
+		ReadTimeout:  readTimeout,
+		WriteTimeout: readTimeout + patience + replyTimeout, // it counts from the end of the request's header
+	}
+}
 
 // handler serves GET and PUT of /KEY.
 func handler(c *client) http.Handler {

@@ -9,11 +9,9 @@ import (
 	"fmt"
 	"log"
 	"net"
-	"net/http"
 	"os"
 	"os/signal"
 	"path/filepath"
-	"time"
 
 	"lightcone/protocols/raft"
 	"lightcone/sim"
@@ -59,13 +57,13 @@ func serve(ctx context.Context, cfg live.Config, httpAddr string) error {
 	if err != nil {
 		return err
 	}
-	web := &http.Server{Handler: handler(c), ReadTimeout: 10 * time.Second}
+	web := newFront(c)
 	go web.Serve(listener)
 	return errors.Join(runServer(ctx, cfg), web.Close())
 }
 
 func runServer(ctx context.Context, cfg live.Config) error {
-	server, err := raft.New(raft.Config{Servers: servers, PreVote: true, CheckQuorum: true, SnapshotEvery: 10_000, SnapshotChunk: 256 << 10})
+	server, err := raft.New(raft.Config{Servers: servers, PreVote: true, CheckQuorum: true, SnapshotBytes: 2 << 20, SnapshotChunk: 256 << 10})
 	if err != nil {
 		return err
 	}
