@@ -145,13 +145,13 @@ checks:
       - {test: ./cmd/tests, tier: full, run: TestingTutorial LibraryPage EtcdReproduction GradingCommand}
       - {test: ./cmd/command, tier: full, run: ^TestNew ^TestMutate FailingTestIsTheAnswer OnesOwn NoBuildCache}
   - name: live
-    about: real Raft processes survive kills and suspensions, and sim/live passes a hunt that catches three planted mistakes
+    about: real Raft processes survive kills and suspensions; sim/live passes a hunt that catches three planted mistakes, and bounds its memory
     changes:
       - sim/live, or what raft sends or stores
     level: release
     steps:
       - {test: ./experiments/examples/livekv, tier: full, run: Kills Erased Front}
-      - {test: ./sim/live, tier: full, run: PlantedMistakes}
+      - {test: ./sim/live, tier: full, run: PlantedMistakes Memory GeneratedValues}
       - {test: ./cmd/tests, tier: full, run: LivePage}
   - name: saving
     about: earlier results stay whole if a sweep, a hunt or a run is killed, or meets a full disk

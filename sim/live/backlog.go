@@ -5,7 +5,7 @@ import "lightcone/sim/live/internal/codec"
 // backlog has the writes that are not yet durable. It bounds the memory that they take.
 //
 // The engine keeps a value until a later write to its key is durable. Such replaced values are what a node holds beyond its
-// state, so their bytes are limited. A large write to a new key, such as a snapshot, does not stop the node's heartbeats.
+// state, so their bytes are limited.
 type backlog struct {
 	next    batch // for the next sync
 	syncing batch // the sync that is in flight
@@ -21,16 +21,20 @@ type batch struct {
 	indexes  map[string]int // into writes, by key
 	count    int            // of all writes
 	replaced int            // the bytes of the values that they replace
+	largest  int            // of the largest such value
 }
 
 // The limits at which a node stops handling events until its disk has caught up.
 const (
 	maxUnsynced = 1 << 14 // writes
-	maxReplaced = 8 << 20 // bytes, beyond half of the state
+	maxReplaced = 8 << 20 // bytes
 )
 
 func (b *backlog) isFull() bool {
-	return b.next.count >= maxUnsynced || b.next.replaced+b.syncing.replaced > maxReplaced+b.stateSize/2
+	// One value does not count, up to half of the state. Otherwise a server would send no heartbeats while it replaces a snapshot.
+	exempt := min(max(b.next.largest, b.syncing.largest), b.stateSize/2)
+	replaced := b.next.replaced + b.syncing.replaced - exempt
+	return b.next.count >= maxUnsynced || replaced > maxReplaced
 }
 
 // add takes a write for the next sync. It refuses a value that would not come back as it is.
@@ -41,6 +45,7 @@ func (b *backlog) add(w write) error {
 	}
 	b.next.count++
 	b.next.replaced += replaced
+	b.next.largest = max(b.next.largest, replaced)
 	if i, ok := b.next.indexes[w.Key]; ok {
 		b.next.writes[i] = w
 		return nil

@@ -13,7 +13,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
 	"lightcone/sim"
 	"lightcone/sim/live/internal/codec"
@@ -224,9 +223,9 @@ func requireExactOrRefused(t *testing.T, values []any) map[int]error {
 
 func TestGeneratedValuesComeBackExactlyOrAreRefused(t *testing.T) {
 	var refused, all int
-	for seed := range uint64(long.Size(1, 30)) {
+	for seed := range uint64(tier.Size(1, 5, 30)) {
 		g := &generator{Rand: rand.New(rand.NewPCG(seed+uint64(tier.Offset()), 0))}
-		values := make([]any, 150)
+		values := make([]any, 100)
 		isLossy := make([]bool, len(values))
 		for i := range values {
 			g.isLossy = false

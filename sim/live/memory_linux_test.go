@@ -19,8 +19,11 @@ import (
 // shapeVariable makes the test binary a node, and has its directory, its number of keys and the size of a value.
 const shapeVariable = "LIVE_TEST_SHAPE"
 
-// fixedMemory is the amount that docs/live.md states.
-const fixedMemory = 64 << 20
+// These are the amounts that docs/live.md states.
+const (
+	fixedMemory = 64 << 20
+	keySize     = 128
+)
 
 func TestMemoryIsAtMostFiveTimesTheState(t *testing.T) {
 	tier.OnlyFull(t, "writes gigabytes")
@@ -29,11 +32,12 @@ func TestMemoryIsAtMostFiveTimesTheState(t *testing.T) {
 		return
 	}
 	const state = 100 << 20
-	for _, keys := range []int{1, 2, 100, 100_000} {
+	for _, keys := range []int{1, 2, 100, 500_000} {
 		dir := t.TempDir()
 		for _, start := range []string{"first start", "restart"} {
 			node := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
-			node.Env = append(os.Environ(), "LIGHTCONE_LONG=full", fmt.Sprintf("%s=%q %d %d", shapeVariable, dir, keys, state/keys))
+			// Our test binaries collect less often, unless GOGC is set.
+			node.Env = append(os.Environ(), "GOGC=100", fmt.Sprintf("%s=%q %d %d", shapeVariable, dir, keys, state/keys-keySize))
 			out, err := node.CombinedOutput()
 			require.NoError(t, err, "%s", out)
 			kilobytes, err := strconv.Atoi(string(regexp.MustCompile(`VmHWM:\s*(\d+)`).FindSubmatch(out)[1]))

@@ -80,7 +80,7 @@ func (n *node) serve(ctx context.Context) error {
 		timers, messages := alarm.C, n.peers.inbox.ready
 		if n.backlog.isFull() {
 			timers, messages = nil, nil
-		} else if len(n.arrivals) > 0 { // the state has grown since handleArrivals, and with it the backlog's limit
+		} else if len(n.arrivals) > 0 { // a timer's write has raised the backlog's limit since handleArrivals
 			continue
 		}
 		// The world keeps any error of these calls, and RunUntil returns it.

@@ -183,6 +183,42 @@ func TestAPeerThatStopsInAFrameIsCutOff(t *testing.T) {
 	})
 }
 
+func TestALinkRecoversWithinSecondsOfTheNetwork(t *testing.T) {
+	onSimulatedLinux(t)
+	const cut = time.Second
+	for _, outage := range []time.Duration{3500 * time.Millisecond, 7 * time.Second, 27 * time.Second, 110 * time.Second} {
+		t.Run(outage.String(), func(t *testing.T) {
+			clustertest.RunN(t, 1, func(c *clustertest.Cluster) {
+				c.Duration = time.Hour
+				c.Node("server", func() error { return Run(context.Background(), simulated(0, "server", "client"), &keeper{}) })
+				c.Client("client", func() error {
+					began := time.Now()
+					client, err := Dial(simulated(1, "server", "client"))
+					require.NoError(t, err)
+					defer client.Close()
+					var lastFailure time.Duration
+					for i := 0; time.Since(began) < cut+outage+2*ackTimeout; i++ {
+						ctx, cancel := context.WithTimeout(context.Background(), 200*time.Millisecond)
+						if _, err := client.Call(ctx, 0, Get{i}, func(m sim.Message) bool { return m.(Value).ID == i }); err != nil {
+							lastFailure = time.Since(began)
+						}
+						<-ctx.Done()
+						cancel()
+					}
+					t.Logf("the last call failed %v after the partition", lastFailure-cut-outage)
+					require.InDelta(t, cut+outage, lastFailure, float64(ackTimeout))
+					require.Greater(t, lastFailure, outage, "the partition has cut the link")
+					return nil
+				})
+				c.Faults = []sim.Fault{sim.Schedule{
+					{Time: sim.Time(cut), Action: sim.Cut{Name: "cut", From: []sim.NodeID{0}, To: []sim.NodeID{1}}},
+					{Time: sim.Time(cut + outage), Action: sim.Heal{Name: "cut"}},
+				}}
+			})
+		})
+	}
+}
+
 type groupCommit struct{ sim.LatentDisk }
 
 func (groupCommit) Syncs() sim.SyncMode { return sim.SyncGroup }

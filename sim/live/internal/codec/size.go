@@ -10,7 +10,7 @@ type Meter struct {
 
 var anyPlan, _ = planOf(reflect.TypeFor[any]())
 
-// Size returns about how many bytes a value takes in an interface, or the error with which Encode would refuse it there.
+// Size returns about how many bytes a value takes in memory, or the error with which Encode would refuse it in an interface.
 func (m *Meter) Size(v any) (int, error) {
 	if m.encoder == nil {
 		m.encoder = NewEncoder(&m.written)
@@ -24,7 +24,8 @@ func (m *Meter) Size(v any) (int, error) {
 type counter int
 
 func (c *counter) Write(b []byte) (int, error) {
-	*c += counter(len(b))
+	const word = 8 // what a small number takes in memory
+	*c += counter(max(len(b), word))
 	return len(b), nil
 }
 
