@@ -54,8 +54,8 @@ func withOldState(t *testing.T, format, name string) (_ Config, file []byte) {
 func TestAFileWithAnUnknownFieldIsRefusedAndKept(t *testing.T) {
 	for _, format := range []string{gobLine, formatLine} {
 		for name, want := range map[string]string{
-			"Renamed0": "the field Token, which live.Renamed0 lacks",
-			"Shorter0": "the field Token, which live.Shorter0 lacks",
+			"Renamed0": "live.Renamed0.Token: the data has this field",
+			"Shorter0": "live.Shorter0.Token: the data has this field",
 			"Unknown0": `"Unknown0"`,
 		} {
 			cfg, before := withOldState(t, format, name)

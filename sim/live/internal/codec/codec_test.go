@@ -75,8 +75,8 @@ func TestAChangedTypeKeepsTheValueOrIsRefused(t *testing.T) {
 		{of[*int]{}, of[int]{}, "has nil"},
 		{of[[]int]{[]int{1, 2}}, of[[1]int]{}, "has 2 elements"},
 		{of[any]{1}, of[error]{}, "has a int"},
-		{of[inner]{}, of[struct{}]{}, "has the field A"},
-		{of[[]inner]{[]inner{{}}}, of[[]struct{ A int }]{}, "has the field B"},
+		{of[inner]{}, of[struct{}]{}, ".A: the data has this field"},
+		{of[[]inner]{[]inner{{}}}, of[[]struct{ A int }]{}, ".B: the data has this field"},
 		{of[map[inner]int]{map[inner]int{{1, 1}: 1, {1, 2}: 2}}, of[map[struct {
 			A int
 			B int `live:"-"`
@@ -131,7 +131,7 @@ func TestGobWithAnUnknownNestedFieldIsRefused(t *testing.T) {
 	var stream bytes.Buffer
 	require.NoError(t, gob.NewEncoder(&stream).Encode(map[string][]*inner{"k": {{A: 1}}}))
 	var got map[string][]*struct{ A int }
-	require.ErrorContains(t, NewGobDecoder().Decode(stream.Bytes(), &got), "has the field B")
+	require.ErrorContains(t, NewGobDecoder().Decode(stream.Bytes(), &got), ".B: the data has this field")
 }
 
 func FuzzDecode(f *testing.F) {

@@ -3,7 +3,6 @@ package codec
 import (
 	"cmp"
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"io"
 	"math"
@@ -36,8 +35,6 @@ type item struct {
 	tag    tag
 	number uint64
 }
-
-var errMalformed = errors.New("the data is malformed")
 
 // NewDecoder begins to read a stream.
 func NewDecoder(r Reader) *Decoder { return &Decoder{r: r} }

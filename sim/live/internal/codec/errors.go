@@ -6,7 +6,11 @@ import (
 	"reflect"
 )
 
-var errTooDeep = fmt.Errorf("the value has a cycle, or is nested over %d levels deep", maxDepth)
+var (
+	errTooDeep   = fmt.Errorf("the value has a cycle, or is nested over %d levels deep", maxDepth)
+	errMissing   = errors.New("the data has this field, but the type does not; restore it, with the tag `live:\"-\"` to drop its values")
+	errMalformed = errors.New("the data is malformed")
+)
 
 // fieldError names the innermost field in which a problem lies.
 type fieldError struct {
@@ -25,5 +29,5 @@ func inField(t reflect.Type, name string, err error) error {
 }
 
 func missingField(t reflect.Type, name string) error {
-	return fmt.Errorf("the data has the field %s, which %v lacks; restore the field, and tag it `live:\"-\"` to drop its values", name, t)
+	return inField(t, name, errMissing)
 }
