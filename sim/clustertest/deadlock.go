@@ -28,7 +28,9 @@ func (s *simulation) checkPartialDeadlock() {
 	w := s.machine.World
 	end := w.Now()
 	lastEvent := w.View().Events() + maxOvertimeEvents
-	find := func() *kernel.Deadlock { return s.machine.FindDeadlock(s.mains, end.Add(-shortestLockWait)) }
+	find := func() *kernel.Deadlock {
+		return s.machine.FindDeadlock(s.mains, s.returned, end.Add(-shortestLockWait))
+	}
 	found := find()
 	// Each search runs the garbage collector, so the steps between them grow.
 	for extra := time.Second; found != nil && !found.Certain; extra *= 8 {

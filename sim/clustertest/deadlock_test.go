@@ -252,3 +252,33 @@ func TestIdleGoroutinesAreNoDeadlock(t *testing.T) {
 		})
 	}
 }
+
+// withFinishedClient returns a cluster whose first client returns long before the run ends.
+func withFinishedClient(main func()) func(*cluster) {
+	return func(c *cluster) {
+		withTicker(func() {})(c)
+		c.Client("early", does(main))
+		c.Client("late", does(func() { time.Sleep(5 * time.Second) }))
+	}
+}
+
+func TestFinishedClientNeedNotDrainItsChannels(t *testing.T) {
+	inBothPlaces(t, func(t *testing.T, place placer) {
+		passes(t, 1, place(withFinishedClient(func() {
+			var mu sync.Mutex
+			events := make(chan bool)
+			publish := func() {
+				mu.Lock()
+				defer mu.Unlock()
+				events <- true
+			}
+			go everySecond(publish)
+			go everySecond(publish)
+			<-events
+		})))
+	})
+}
+
+func TestFinishedClientHidesNoDeadlockOfLocks(t *testing.T) {
+	fails(t, 1, withFinishedClient(func() { go lockTwice(new(sync.Mutex)) }), "^seed 1: deadlock")
+}

@@ -25,9 +25,16 @@ type Deadlock struct {
 }
 
 // FindDeadlock returns a deadlock on a node that is up and not paused, or nil. mains holds the goroutine of each node's main
-// function, or 0. A wait for a lock counts only if it began no later than since.
-func (m *Machine) FindDeadlock(mains []uint64, since sim.Time) *Deadlock {
+// function, or 0, and finished says which nodes are clients that have returned. A wait for a lock counts only if it began no
+// later than since.
+func (m *Machine) FindDeadlock(mains []uint64, finished []bool, since sim.Time) *Deadlock {
 	local := m.waitGraph()
+	for _, w := range local.all {
+		// A real client would have exited, so nobody has to serve the channels of the goroutines that it leaves behind.
+		if finished[w.node] && !w.waitsForLock() {
+			w.blocked = false
+		}
+	}
 	for _, n := range m.nodes {
 		var found *Deadlock
 		switch p := n.process; {
