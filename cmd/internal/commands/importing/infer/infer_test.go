@@ -369,6 +369,21 @@ func TestQueueingIsNoticed(t *testing.T) {
 	}
 }
 
+func TestQueueingInSampledTracesIsNoticed(t *testing.T) {
+	for _, every := range []int{1, 2, 5, 10} {
+		r, arrival, free := rand.New(rand.NewPCG(1, 2)), 0.0, 0.0
+		m := each(1000, func(tr *tracer, _ int) {
+			for range every { // M/M/1 at a load of 0.4
+				arrival += r.ExpFloat64() * 10
+				free = max(free, arrival) + r.ExpFloat64()*4
+			}
+			tr.start = 1e6
+			tr.span(0, spans.Server, "web", arrival, free)
+		}).infer(t, Options{Workers: map[string]int{"": 1}, Sampling: 1 / float64(every)})
+		require.Equal(t, every > 1, strings.Contains(strings.Join(m.Warnings, ""), "under load"), every)
+	}
+}
+
 func TestFitKeepsMeanAndTail(t *testing.T) {
 	r := rand.New(rand.NewPCG(3, 4))
 	for name, draw := range map[string]func(i int) float64{

@@ -32,12 +32,17 @@ func (a *arrivals) add(r *request) float64 {
 	return weight
 }
 
+// sampledShare returns the share of the entry requests that were traced.
+func (b *builder) sampledShare() float64 {
+	return cmp.Or(b.Sampling, float64(len(b.arrivals.starts))/b.arrivals.weight)
+}
+
 // setRate sets the rate of entry requests. It returns the real rate while the traces were taken, or 0 if that is unknown.
 func (b *builder) setRate() (measured float64) {
 	starts := b.arrivals.starts
 	slices.Sort(starts)
 	sampled, period, pauses := arrivalRate(starts)
-	share := cmp.Or(b.Sampling, float64(len(starts))/b.arrivals.weight)
+	share := b.sampledShare()
 	if b.Traces >= minArrivals {
 		measured = min(sampled/share, 1e9)
 	}

@@ -71,15 +71,17 @@ func setting[T any](values map[string]T, s *Service) (value T, ok bool) {
 // overloads a service.
 func (b *builder) warnOfLoad(seen map[*Service]occupancy, measured float64) {
 	var slower, busy, overloaded []string
+	hasAllRequests := b.sampledShare() >= 1 && b.arrivals.limited == 0
 	for _, s := range b.Services {
-		if seen[s].slowdown > 0 && !s.showsQueue {
+		waitsAreLeftOut := s.showsQueue && hasAllRequests // a sample does not show who has waited for an untraced request
+		if seen[s].slowdown > 0 && !waitsAreLeftOut {
 			slower = append(slower, fmt.Sprintf("%s (%.1f times)", s.Name, seen[s].slowdown))
 		}
 		if s.workersAssumed { // a utilization would follow from the guess alone
 			continue
 		}
 		workers := float64(s.Workers) * float64(s.Instances)
-		if load := s.busyWorkers(measured) / workers; load > 0.5 && !s.showsQueue {
+		if load := s.busyWorkers(measured) / workers; load > 0.5 && !waitsAreLeftOut {
 			busy = append(busy, fmt.Sprintf("%s (%.0f %%)", s.Name, 100*load))
 		}
 		if load := s.busyWorkers(b.Model.Rate) / workers; load >= 1 {
