@@ -80,7 +80,8 @@ func (x *section) Bind(p *scenario.Plan, edits *scenario.Edits) (open func(*sim.
 	cfg := cluster.Config{
 		Program: node.Program, Nodes: x.nodes, Clients: s.Concurrency.of(x.nodes), Rate: s.Rate,
 		Limit: time.Duration(p.Scenario.Duration), Patience: time.Duration(s.Patience), Topology: s.Topology,
-		Keys: s.Keys, Writes: s.Writes, Steps: s.Steps, Models: x.models, AsKernel2: s.Kernel == 2,
+		Keys: s.Keys, Writes: s.Writes, Steps: s.Steps, Models: x.models,
+		AsKernel2: s.Kernel == 2, AsKernel3: s.Kernel == 3,
 	}
 	if l := p.Scenario.Network.Latency; l != nil {
 		if mean := dist.Mean(l.Dist); mean < float64(time.Hour) { // it may be infinite

@@ -104,12 +104,14 @@ def handle(line):
 		name, loop string
 		nodes      int
 		failure    string
+		sets       []string
 	}{
-		{"chunk as a line", chunks + "handle(chunk)", 3, "further lines"},
-		{"one node", chunks + "handle(chunk)", 1, "further lines"},
-		{"after select", "while select.select([0], [], []): handle(os.read(0, 65536))", 3, "further lines"},
-		{"only the first line", chunks + "handle(chunk.splitlines()[0])", 3, "succeeded"},
-		{"split chunks", chunks + "list(map(handle, chunk.splitlines()))", 3, ""},
+		{"chunk as a line", chunks + "handle(chunk)", 3, "further lines", nil},
+		{"one node", chunks + "handle(chunk)", 1, "further lines", nil},
+		{"after select", "while select.select([0], [], []): handle(os.read(0, 65536))", 3, "further lines", nil},
+		{"only the first line", chunks + "handle(chunk.splitlines()[0])", 3, "succeeded", nil},
+		{"split chunks", chunks + "list(map(handle, chunk.splitlines()))", 3, "", nil},
+		{"as 0.13 has saved it", chunks + "handle(chunk)", 3, "", []string{"defaults=0.13.0"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			long.Only(t, "it starts an interpreter")
@@ -124,7 +126,7 @@ def handle(line):
 			test.Rate = 1000
 			test.Concurrency = "9"
 			test.Availability = "total"
-			failure := firstFailure(t, test, 1)
+			failure := firstFailure(t, test, 1, c.sets...)
 			require.Equal(t, c.failure == "", failure == "", failure)
 			require.Contains(t, failure, c.failure)
 		})

@@ -47,7 +47,7 @@ type settings struct {
 	Writes       int                   `yaml:"max-writes-per-key" jsonschema:"minimum=1" jsonschema_description:"transactions and kafka: number of writes after which a key is replaced; default: 16"`
 	Patience     document.Duration     `yaml:"step-timeout" jsonschema_description:"real time after which a node that has not become idle counts as stuck; default: 10s"`
 
-	Kernel int `yaml:"kernel" jsonschema:"enum=2" jsonschema_extras:"deprecated=true" jsonschema_description:"the rules of lockstep in a run that an earlier version has saved"`
+	Kernel int `yaml:"kernel" jsonschema:"enum=2,enum=3" jsonschema_extras:"deprecated=true" jsonschema_description:"the rules of lockstep in a run that an earlier version has saved"`
 }
 
 // defaultNodes is the size of a cluster, as in Maelstrom.

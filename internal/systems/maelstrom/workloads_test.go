@@ -27,14 +27,14 @@ func ofGoNode(workload string, args ...string) maelstrom.Test {
 		StepTimeout: time.Minute}
 }
 
-func scenarioOf(t *testing.T, test maelstrom.Test) *scenario.Scenario {
+func scenarioOf(t *testing.T, test maelstrom.Test, sets ...string) *scenario.Scenario {
 	t.Helper()
 	long.Only(t, "it compiles a node")
 	text, err := test.Scenario()
 	require.NoError(t, err)
 	catalog, err := scenario.NewCatalog([]declare.Protocol{maelstrom.Protocol()}, nil)
 	require.NoError(t, err)
-	s, err := catalog.Read("scenario.yaml", []byte(text))
+	s, err := catalog.Read("scenario.yaml", []byte(text), sets...)
 	require.NoError(t, err)
 	if why := s.Unrepeatable(); why != "" && test.Runtime != "real-time" {
 		t.Skip(why)
@@ -52,9 +52,9 @@ func outcomeOf(t *testing.T, s *scenario.Scenario, seed uint64) *scenario.Outcom
 }
 
 // firstFailure returns the first check that does not pass in some seeds, with its detail, or "".
-func firstFailure(t *testing.T, test maelstrom.Test, seeds uint64) string {
+func firstFailure(t *testing.T, test maelstrom.Test, seeds uint64, sets ...string) string {
 	t.Helper()
-	s := scenarioOf(t, test)
+	s := scenarioOf(t, test, sets...)
 	for seed := range seeds {
 		if v := scenario.FirstFailed(outcomeOf(t, s, seed+1).Verdicts, sim.Undecided); v.Name != "" {
 			return v.Name + ": " + v.Detail

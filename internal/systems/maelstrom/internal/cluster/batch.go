@@ -44,7 +44,7 @@ func (n *node) batchDelay(m *Message) (time.Duration, bool) {
 	if at, hasPaused := n.resumed[n.id]; hasPaused && at == now {
 		return 0, true // the timer fires after the other messages that have waited
 	}
-	if expected < 2 || m.hops >= maxBatchHops {
+	if n.AsKernel3 || expected < 2 || m.hops >= maxBatchHops {
 		return 0, false
 	}
 	r := sim.NewRand(n.seed, forBatches, uint64(n.id), uint64(current.number))

@@ -36,6 +36,7 @@ type Config struct {
 	Only     []uint64 // the only operations to start, by number; nil means all
 
 	AsKernel2 bool // see lockstep.Options; a node also reads only one message in each step
+	AsKernel3 bool // for the runs that lightcone 0.13 has saved: a node reads several messages at once only after a pause
 }
 
 // The times of a test, as in Maelstrom.
