@@ -55,6 +55,16 @@ func kubectlMain(args []string) int {
 // template itself.
 const refusalVariable = "FAKE_REFUSAL"
 
+// quotaConflict is a refusal that passes. The Job's pods then run for a number of polls.
+const quotaConflict = "Operation cannot be fulfilled on resourcequotas: the object has been modified"
+
+// runsAfterConflict counts a poll, and reports whether the pods are still running.
+func runsAfterConflict(job string) bool {
+	name := filepath.Join("cluster/jobs", job, "polls")
+	polls, _ := os.ReadFile(name) // it is missing at first
+	return os.WriteFile(name, append(polls, '.'), 0o644) == nil && len(polls) < 6
+}
+
 func kubectl(args []string) error {
 	line := strings.Join(args, " ")
 	name := "lightcone-parts"
@@ -83,7 +93,12 @@ func kubectl(args []string) error {
 		return nil
 	case args[0] == "get" && strings.Contains(line, "metadata.uid"):
 		return nil
-	case args[0] == "get" && os.Getenv(refusalVariable) != "": // the Job has no condition
+	case args[0] == "get" && os.Getenv(refusalVariable) == quotaConflict && strings.Contains(line, "status.active"):
+		fmt.Print(1)
+		return nil
+	case args[0] == "get" && os.Getenv(refusalVariable) == quotaConflict && args[1] != "pods" && runsAfterConflict(name):
+		return nil
+	case args[0] == "get" && !slices.Contains([]string{"", quotaConflict}, os.Getenv(refusalVariable)): // the Job has no condition
 		return nil
 	case args[0] == "get" && args[1] == "pods":
 		return printState(name, "code")

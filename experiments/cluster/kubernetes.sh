@@ -21,7 +21,7 @@ kube() { kubectl ${options[@]+"${options[@]}"} "$@"; }
 # run_job starts a Job, and prints Complete or Failed when it has ended. It polls, because kubectl wait would wait for
 # only one of the two. It fails if the cluster refuses the Job's pods, since the Job would then wait forever.
 run_job() {
-	local conditions uid refusal told
+	local conditions uid refusal told active refused=0
 	kube apply -f "$template" -l "step=$1" >&2 || return
 	uid=$(kube get "job/lightcone-$1" -o 'jsonpath={.metadata.uid}') || return
 	while conditions=$(kube get "job/lightcone-$1" -o 'jsonpath={.status.conditions[?(@.status=="True")].type}'); do
@@ -36,8 +36,13 @@ run_job() {
 			[[ -n ${told-} ]] || echo "kubernetes.sh: waiting for room: $refusal" >&2
 			told=yes
 		elif [[ -n $refusal ]]; then
-			echo "kubernetes.sh: the cluster refuses the pods of lightcone-$1: $refusal" >&2
-			return 1
+			# An event outlasts a passing error, such as a conflict between two updates of a quota, and the Job tries again.
+			active=$(kube get "job/lightcone-$1" -o 'jsonpath={.status.active}') || return
+			refused=$((${active:-0} > 0 ? 0 : refused + 1))
+			if ((refused > 3)); then
+				echo "kubernetes.sh: the cluster refuses the pods of lightcone-$1: $refusal" >&2
+				return 1
+			fi
 		fi
 		sleep 10
 	done

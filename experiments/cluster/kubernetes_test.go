@@ -27,6 +27,7 @@ func onKubernetes(t *testing.T, dir, plan string) (string, int) {
 	require.NoError(t, err)
 	fake := t.TempDir()
 	require.NoError(t, os.Symlink(self, filepath.Join(fake, "kubectl")))
+	require.NoError(t, os.WriteFile(filepath.Join(fake, "sleep"), []byte("#!/bin/sh\n"), 0o755))
 	cmd := program(dir, script(t, "kubernetes.sh"), plan, "my results")
 	cmd.Env = append(cmd.Env, "PATH="+fake+":"+bin+":"+os.Getenv("PATH"))
 	out, _ := cmd.CombinedOutput() // the exit code has the result
@@ -103,4 +104,13 @@ func TestKubernetesEndsIfTheClusterRefuses(t *testing.T) {
 		require.Equal(t, 2, code, out)
 		require.Contains(t, out, refusal)
 	}
+}
+
+func TestKubernetesOutlastsAPassingRefusal(t *testing.T) {
+	long.Only(t, "builds the command")
+	dir := swept(t)
+	t.Setenv(refusalVariable, quotaConflict)
+	out, code := onKubernetes(t, dir, "plan")
+	require.Zero(t, code, out)
+	same(t, filepath.Join(dir, "whole"), filepath.Join(dir, "my results"))
 }
