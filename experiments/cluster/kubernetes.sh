@@ -5,7 +5,7 @@
 #   ./kubernetes.sh DIR OUT [options for kubectl, such as --namespace mine]
 #
 # Run it again to resume. Before another plan, delete the volume: kubectl delete -f kubernetes.yaml
-set -euo pipefail
+set -Eeuo pipefail
 trap 'exit 2' ERR # the exit code of kubectl would be taken for that of a failed run
 
 (($# >= 2)) || { echo "kubernetes.sh: $# arguments, want a directory with a plan and a directory for results" >&2; exit 2; }
