@@ -268,12 +268,11 @@ func TestValuesThatWouldChangeAreRefused(t *testing.T) {
 		cycle,
 		Forgetful{1, 2},
 		Stamped{Time: time.Unix(5, 0).In(time.FixedZone("Mars", 60*37))},
+		Private{holder: 7},
 		map[*int]bool{new(1): true},
 		map[key]bool{{1, 2}: true},
 		map[time.Time]bool{time.Now(): true}, // == compares the monotonic reading too
 	}
 	Register(values...)
 	require.Len(t, requireExactOrRefused(t, values), len(values))
-	require.PanicsWithValue(t, "live: Register: live.Private.holder is unexported and would be lost; export it, or tag it `live:\"-\"`",
-		func() { Register(Private{holder: 7}) })
 }

@@ -2,7 +2,9 @@ package codec
 
 import (
 	"bytes"
+	"encoding/binary"
 	"encoding/gob"
+	"io"
 	"math"
 	"math/big"
 	"reflect"
@@ -132,6 +134,20 @@ func TestGobWithAnUnknownNestedFieldIsRefused(t *testing.T) {
 	require.NoError(t, gob.NewEncoder(&stream).Encode(map[string][]*inner{"k": {{A: 1}}}))
 	var got map[string][]*struct{ A int }
 	require.ErrorContains(t, NewGobDecoder().Decode(stream.Bytes(), &got), ".B: the data has this field")
+}
+
+// Each list claims as many elements as the data has bytes, which one list alone may do.
+func TestNestedLengthsCannotMultiplyTheMemory(t *testing.T) {
+	type tree []tree
+	const size = 3000
+	header := binary.AppendUvarint([]byte{byte(tagList)}, size)
+	var got tree
+	require.ErrorIs(t, decode(bytes.Repeat(header, size/len(header)), &got), io.ErrUnexpectedEOF)
+	allocated := 0
+	for ; len(got) > 0; got = got[0] {
+		allocated += len(got)
+	}
+	require.LessOrEqual(t, allocated, size)
 }
 
 func FuzzDecode(f *testing.F) {

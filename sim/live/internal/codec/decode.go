@@ -21,7 +21,7 @@ type Reader interface {
 type Decoder struct {
 	r      Reader
 	labels []*readLabel
-	limit  uint64 // for any length in the current value
+	limit  uint64 // for the sum of the lengths in the rest of the current value
 }
 
 // readLabel is a label of the stream.
@@ -58,7 +58,7 @@ func (d *Decoder) value(p *plan, v reflect.Value, depth int) error {
 		return err
 	case depth > maxDepth:
 		return errTooDeep
-	case it.tag == tagNil && p.mayBeNil():
+	case it.tag == tagNil && p.mayBeNil(), it.tag == tagZero && p.encodesItself():
 		return nil
 	case it.tag != p.tag:
 		return fmt.Errorf("the data has %s, which a %v cannot hold; restore the type", cmp.Or(tagNames[it.tag], "an unknown tag"), p.typ)
@@ -124,6 +124,8 @@ func (d *Decoder) item() (item, error) {
 		if number > d.limit {
 			return item{}, d.truncated()
 		}
+		// Each element has a byte of its own. Otherwise every level of nested lists could claim the whole limit.
+		d.limit -= number
 	case tagStruct:
 		isValid = number < uint64(len(d.labels))
 	case tagTyped:
@@ -295,10 +297,10 @@ func (l *readLabel) match(p *plan) ([]*field, error) {
 	}
 	fields := make([]*field, len(l.names))
 	for i, name := range l.names {
-		isOmitted := slices.ContainsFunc(p.omitted, func(index int) bool { return p.typ.Field(index).Name == name })
+		isSkipped := slices.ContainsFunc(p.omitted, func(index int) bool { return p.typ.Field(index).Name == name })
 		if at := slices.Index(p.label, name); at >= 0 {
 			fields[i] = &p.fields[at]
-		} else if !isOmitted {
+		} else if !isSkipped {
 			return nil, missingField(p.typ, name)
 		}
 	}

@@ -27,6 +27,7 @@ const (
 	tagLabel                  // that many strings follow; they are the stream's next label, counted from 0
 	tagGob                    // that many bytes from GobEncode follow
 	tagBinary                 // that many bytes from MarshalBinary follow
+	tagZero                   // the zero value of a type that encodes itself
 )
 
 var tagNames = map[tag]string{
@@ -45,6 +46,7 @@ var tagNames = map[tag]string{
 	tagTyped:   "an interface",
 	tagGob:     "the result of GobEncode",
 	tagBinary:  "the result of MarshalBinary",
+	tagZero:    "the zero value of a type that encodes itself",
 }
 
 // maxDepth bounds the nesting of a value, so that a cycle is refused before the stack overflows.

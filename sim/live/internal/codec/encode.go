@@ -76,6 +76,9 @@ func (e *Encoder) value(p *plan, v reflect.Value, at place) error {
 	case tagTyped:
 		return e.typed(v.Elem(), at)
 	}
+	if v.IsZero() { // package gob calls no method for a zero field either, so many methods cannot handle one
+		return e.item(tagZero, 0)
+	}
 	data, err := marshal(p, v, at.isKey)
 	if err != nil {
 		return err

@@ -49,7 +49,8 @@ const (
 	gobInterface
 )
 
-// registerWithGob ignores the panic with which gob refuses to encode both T and *T. It can still decode both names.
+// registerWithGob ignores the panic with which gob refuses to know both T and *T. It keeps the name that came first, and a
+// file of format 1 has only one of them.
 func registerWithGob(name string, example any) {
 	defer func() { _ = recover() }()
 	gob.RegisterName(name, example)

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
-	"time"
 )
 
 // This file is about types that encode themselves, such as time.Time and big.Int.
@@ -26,22 +25,32 @@ type (
 func ownEncoding(t reflect.Type) (_ tag, ok bool) {
 	pointer := reflect.PointerTo(t)
 	switch {
-	case pointer.Implements(reflect.TypeFor[gobCoder]()) && !embeds[gob.GobEncoder](t):
+	case pointer.Implements(reflect.TypeFor[gobCoder]()) && !bypasses[gob.GobEncoder](t):
 		return tagGob, true
-	case pointer.Implements(reflect.TypeFor[binaryCoder]()) && !embeds[encoding.BinaryMarshaler](t):
+	case pointer.Implements(reflect.TypeFor[binaryCoder]()) && !bypasses[encoding.BinaryMarshaler](t):
 		return tagBinary, true
 	}
 	return 0, false
 }
 
-// embeds reports whether a type may have inherited the method of I, which would encode only the embedded field.
-func embeds[I any](t reflect.Type) bool {
-	if t.Kind() != reflect.Struct {
+// bypasses reports whether a struct is encoded by its fields, since it may have inherited the method of I, which would encode
+// only the embedded field. If the struct has a private field, only the method can keep it, and marshal checks that it does.
+func bypasses[I any](t reflect.Type) bool {
+	if t.Kind() != reflect.Struct || hasPrivateField(t) {
 		return false
 	}
 	method := reflect.TypeFor[I]()
 	for f := range t.Fields() {
 		if f.Anonymous && (f.Type.Implements(method) || reflect.PointerTo(f.Type).Implements(method)) {
+			return true
+		}
+	}
+	return false
+}
+
+func hasPrivateField(t reflect.Type) bool {
+	for f := range t.Fields() {
+		if !f.IsExported() && !isOmitted(f) {
 			return true
 		}
 	}
@@ -81,39 +90,4 @@ func unmarshal(p *plan, pointer reflect.Value, data []byte) (err error) {
 		return fmt.Errorf("a %v cannot decode itself: %v", p.typ, err)
 	}
 	return nil
-}
-
-// isEqual compares the targets of two pointers. A type with a method Equal or Cmp may have several forms of one value.
-func isEqual(a, b reflect.Value) bool {
-	if reflect.DeepEqual(a.Interface(), b.Interface()) {
-		return true
-	}
-	if t, isTime := a.Interface().(*time.Time); isTime {
-		return isSameTime(*t, *b.Interface().(*time.Time))
-	}
-	for _, other := range []reflect.Value{b, b.Elem()} {
-		if result, ok := call[bool](a.MethodByName("Equal"), other); ok {
-			return result
-		}
-		if result, ok := call[int](a.MethodByName("Cmp"), other); ok {
-			return result == 0
-		}
-	}
-	return false
-}
-
-// isSameTime ignores the monotonic reading, which means nothing in another process. It does not ignore a zone with a name, whose
-// rules for daylight saving time would be lost.
-func isSameTime(original, decoded time.Time) bool {
-	zone := original.Location().String()
-	return original.Equal(decoded) && (zone == "" || zone == decoded.Location().String())
-}
-
-// call calls a method if it exists, takes the argument, and returns an R.
-func call[R any](method, argument reflect.Value) (result R, ok bool) {
-	want := reflect.FuncOf([]reflect.Type{argument.Type()}, []reflect.Type{reflect.TypeFor[R]()}, false)
-	if !method.IsValid() || method.Type() != want {
-		return result, false
-	}
-	return method.Call([]reflect.Value{argument})[0].Interface().(R), true
 }

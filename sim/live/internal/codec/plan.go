@@ -67,8 +67,7 @@ func (begun planner) plan(t reflect.Type, path string) (p *plan, err error) {
 func (begun planner) planFields(p *plan, path string) error {
 	for i := range p.typ.NumField() {
 		f := p.typ.Field(i)
-		isMarker := !f.IsExported() && f.Type.Size() == 0
-		if isMarker || f.Tag.Get("live") == "-" {
+		if isOmitted(f) {
 			p.omitted = append(p.omitted, i)
 			continue
 		}
@@ -83,6 +82,12 @@ func (begun planner) planFields(p *plan, path string) error {
 		p.label = append(p.label, f.Name)
 	}
 	return nil
+}
+
+// isOmitted reports whether a field may be lost.
+func isOmitted(f reflect.StructField) bool {
+	isMarker := !f.IsExported() && f.Type.Size() == 0
+	return isMarker || f.Tag.Get("live") == "-"
 }
 
 // tagOf returns tagNil for a type that cannot be encoded.
@@ -121,6 +126,8 @@ func tagOf(t reflect.Type) tag {
 	}
 	return tagNil
 }
+
+func (p *plan) encodesItself() bool { return p.tag == tagGob || p.tag == tagBinary }
 
 // mayBeNil reports whether tagNil can stand for a value of the type.
 func (p *plan) mayBeNil() bool {
