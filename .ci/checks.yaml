@@ -15,6 +15,7 @@
 programs:
   chromium: {debian: chromium}
   etcd: {debian: etcd-server}
+  firefox-esr: {debian: firefox-esr}
   flake8: {debian: flake8, probe: "PATH=/usr/bin command -v flake8"}
   gcc: {debian: gcc libc6-dev}
   git: {debian: git}
@@ -134,6 +135,11 @@ checks:
         run: Browser
         flags: -p 1 -tags browser
         env: &withAxe LIGHTCONE_AXE="$ROOT/bin/axe/node_modules/axe-core/axe.min.js"
+  - name: firefox
+    about: the tours and the links of the web page in Firefox
+    level: release
+    needs: [firefox-esr]
+    steps: [{test: ./internal/web/site, run: Firefox, flags: -tags browser}]
   - name: tutorial
     about: the pages that build Go modules, lightcone new and lightcone mutate
     changes:

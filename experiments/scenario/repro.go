@@ -2,7 +2,10 @@ package scenario
 
 import (
 	"bytes"
+	"encoding/json"
+	"errors"
 	"fmt"
+	"io"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -122,8 +125,16 @@ func otherThanRepro(data []byte) string {
 		return "a trace"
 	case !bytes.Contains(data, []byte("lightcone repro")): // any version, so that the schema can name a wrong one
 		return fmt.Sprintf("a file without the format %q", ReproFormat)
+	case isCutShort(data):
+		return "a file that is cut short"
 	}
 	return ""
+}
+
+// isCutShort reports whether data ends in the middle of a JSON value.
+func isCutShort(data []byte) bool {
+	var value json.RawMessage
+	return errors.Is(json.NewDecoder(bytes.NewReader(data)).Decode(&value), io.ErrUnexpectedEOF)
 }
 
 // check validates what the schema cannot express.

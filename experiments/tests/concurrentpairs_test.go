@@ -94,7 +94,7 @@ func TestConcurrentPairsMatchBruteForce(t *testing.T) {
 	for name, text := range map[string]string{
 		"plain":          lan,
 		"unreliable":     "network: {latency: 'uniform(1ms, 40ms)', loss: 0.2, duplicate: 0.3}\n",
-		"volatile clock": lan + crash,
+		"volatile clock": lan + crash + "params: {durable: false}\n",
 		"slow disk":      lan + crash + "params: {durable: true}\ndisk: {latency: 30ms}\n",
 		"slow processor": lan + "processor: {receive: 3ms, send: 3ms}\n",
 		"synchronized":   lan + "clocks: {offset: 'uniform(-50ms, 50ms)', sync: {method: ntp, every: 100ms}}\n",

@@ -18,7 +18,7 @@
 //
 // None about the network: messages may be lost, delayed, duplicated or reordered. Clocks are volatile unless
 // Params.Durable is set, so a recovered process starts a new one, and stamps from different incarnations of a node are
-// not ordered.
+// not ordered. A scenario of the built-in clocks sets Params.Durable by default if a node can restart.
 //
 // # Not modeled
 //

@@ -14,7 +14,7 @@
 //
 // The number of processes is fixed and known. Nothing is assumed about the network. Clocks are volatile unless
 // traffic.Params.Durable is set, so a recovered process starts a new one, and timestamps from different incarnations
-// must not be compared.
+// must not be compared. A scenario sets it by default if a node can restart.
 //
 // # Not modeled
 //

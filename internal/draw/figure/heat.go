@@ -16,7 +16,7 @@ import (
 
 const (
 	lightest = 0.06
-	darkest  = 1.0
+	darkest  = 0.6 // on a darker blue, black numbers are hard to read before white ones are easy
 )
 
 // limits returns the values that map to the lightest and the darkest color.
@@ -45,31 +45,6 @@ func (l heat) shade(v float64, s span) color.RGBA {
 	}
 	part = min(max(part, 0), 1)
 	return tint(blue, lightest+part*(darkest-lightest))
-}
-
-// inkOn returns black or white, whichever has more contrast with the background (WCAG 2.2, relative luminance).
-func inkOn(ground color.RGBA) color.RGBA {
-	white, ink := color.RGBA{0xff, 0xff, 0xff, 0xff}, color.RGBA{A: 0xff}
-	if contrast(white, ground) > contrast(ink, ground) {
-		return white
-	}
-	return ink
-}
-
-func contrast(a, b color.RGBA) float64 {
-	x, y := luminance(a), luminance(b)
-	return (max(x, y) + 0.05) / (min(x, y) + 0.05)
-}
-
-func luminance(c color.RGBA) float64 {
-	linear := func(v uint8) float64 {
-		s := float64(v) / 255
-		if s <= 0.04045 {
-			return s / 12.92
-		}
-		return math.Pow((s+0.055)/1.055, 2.4)
-	}
-	return 0.2126*linear(c.R) + 0.7152*linear(c.G) + 0.0722*linear(c.B)
 }
 
 func (l heat) extent(*extents) {}
@@ -114,19 +89,19 @@ func (l heat) draw(p *pane) {
 		if len(label) == 0 {
 			label = []string{valueIn(l.Name, c.Value)}
 		}
-		l.write(p, box, inkOn(ground), label)
+		l.write(p, box, label)
 	}
 }
 
 // write draws the label of a cell, in smaller text if it does not fit.
-func (l heat) write(p *pane, box vg.Rectangle, ink color.RGBA, label []string) {
+func (l heat) write(p *pane, box vg.Rectangle, label []string) {
 	x, y := (box.Min.X+box.Max.X)/2, (box.Min.Y+box.Max.Y)/2
 	for i, line := range label {
 		style := aligned(typeface(smallSize), text.XCenter, text.YCenter)
 		if i == 0 && len(label) > 1 {
 			style = aligned(bold(smallSize), text.XCenter, text.YCenter)
 		}
-		style.Color = ink
+		style.Color = color.Black
 		for style.Width(line) > box.Size().X-3 && style.Font.Size > 5 {
 			style.Font.Size -= 0.25
 		}

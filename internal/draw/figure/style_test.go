@@ -86,7 +86,7 @@ func TestContrast(t *testing.T) {
 	require.GreaterOrEqual(t, contrast(black, banded), 4.5)
 	for part := lightest; part <= darkest; part += 0.01 {
 		ground := tint(blue, part)
-		require.GreaterOrEqual(t, contrast(inkOn(ground), ground), 4.5, "%v", part)
+		require.GreaterOrEqual(t, contrast(color.RGBA{A: 0xff}, ground), 7.0, "%v", part)
 	}
 	for i := range maxSeries {
 		require.GreaterOrEqual(t, contrast(seriesStyle(i).color, white), 2., "%d", i)
@@ -228,4 +228,21 @@ func TestLabelsDoNotTouch(t *testing.T) {
 			}
 		}
 	}
+}
+
+// contrast follows WCAG 2.2.
+func contrast(a, b color.RGBA) float64 {
+	x, y := luminance(a), luminance(b)
+	return (max(x, y) + 0.05) / (min(x, y) + 0.05)
+}
+
+func luminance(c color.RGBA) float64 {
+	linear := func(v uint8) float64 {
+		s := float64(v) / 255
+		if s <= 0.04045 {
+			return s / 12.92
+		}
+		return math.Pow((s+0.055)/1.055, 2.4)
+	}
+	return 0.2126*linear(c.R) + 0.7152*linear(c.G) + 0.0722*linear(c.B)
 }

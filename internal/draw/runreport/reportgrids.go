@@ -7,6 +7,7 @@ import (
 
 	"lightcone/experiments/result"
 	"lightcone/internal/draw/report"
+	"lightcone/internal/text/prose"
 	"lightcone/sim"
 )
 
@@ -14,7 +15,7 @@ import (
 func Sentences(notes []string) []string {
 	var list []string
 	for _, n := range notes {
-		list = append(list, strings.ToUpper(n[:1])+n[1:]+".")
+		list = append(list, prose.Capitalized(n)+".")
 	}
 	return list
 }

@@ -1,6 +1,7 @@
 //go:build browser
 
-// Package browsertest opens pages in Chromium, for tests with the browser build tag.
+// Package browsertest opens pages in Chromium or Firefox, for tests with the browser build tag. Tests that need only a [Page] run in
+// both. Neither browser looks up host names, so a page can load only from the loopback interface.
 package browsertest
 
 import (
@@ -21,14 +22,15 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// Start starts a browser for the test. Open each page with [Tab].
+// Start starts Chromium for the test. Open each page with [Tab].
 func Start(t *testing.T, width int) context.Context {
 	t.Helper()
 	path := findBrowser()
 	require.NotEmpty(t, path, "no browser: install chromium (Debian: apt-get install chromium), or run without -tags browser")
 	options := append(chromedp.DefaultExecAllocatorOptions[:],
 		chromedp.ExecPath(path), chromedp.Flag("no-sandbox", os.Geteuid() == 0), chromedp.DisableGPU, chromedp.NoFirstRun, chromedp.WindowSize(width, 900),
-		chromedp.Flag("disable-background-networking", true), chromedp.Flag("disable-component-update", true), chromedp.Flag("disable-sync", true))
+		chromedp.Flag("disable-background-networking", true), chromedp.Flag("disable-component-update", true), chromedp.Flag("disable-sync", true),
+		chromedp.Flag("disable-quic", true), chromedp.Flag("host-resolver-rules", "MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost"))
 	ctx, cancel := chromedp.NewExecAllocator(context.Background(), options...)
 	t.Cleanup(cancel)
 	ctx, cancel = chromedp.NewContext(ctx)
@@ -45,6 +47,9 @@ func findBrowser() string {
 	}
 	return ""
 }
+
+// tabTimeout limits the life of a tab.
+const tabTimeout = 20 * time.Minute
 
 // tab records a page's requests and errors.
 type tab struct {
@@ -63,7 +68,7 @@ func Tab(t *testing.T, browser context.Context, url string) context.Context {
 	tabContext, cancel := chromedp.NewContext(browser)
 	t.Cleanup(cancel)
 	require.NoError(t, chromedp.Do(tabContext))
-	ctx, cancel := context.WithTimeout(tabContext, 10*time.Minute)
+	ctx, cancel := context.WithTimeout(tabContext, tabTimeout)
 	t.Cleanup(cancel)
 	p := &tab{t: t, url: url}
 	require.NoError(t, chromedp.Listen(tabContext, p.listen))

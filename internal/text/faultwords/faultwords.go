@@ -53,6 +53,16 @@ func (t Teller) Event(e *sim.Event) string {
 // Action describes what an action does.
 func (t Teller) Action(a sim.Action) string { return t.Clause(sim.Nobody, a, a.String(), nil) }
 
+// End describes the end of the impairment that an action has started, and of no other. It returns "" if it has no words for that.
+func (t Teller) End(a sim.Action) string {
+	who, what, ok := strings.Cut(kindOf(a).Words, "{begins|began}")
+	if !ok {
+		return ""
+	}
+	subject, _ := sim.Subject(a)
+	return t.fill(who+"{ceases|ceased}"+what, subject, a)
+}
+
 // Clause describes an event of the kind sim.Custom, whose action may be nil. It returns "" for an announcement.
 func (t Teller) Clause(node sim.NodeID, action sim.Action, text string, impairment *sim.Impairment) string {
 	switch words := kindOf(action).Words; {

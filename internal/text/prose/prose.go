@@ -86,3 +86,11 @@ func Wrap(text, indent string, fits func(line string) bool) []string {
 func AtMost(n int) func(line string) bool {
 	return func(line string) bool { return utf8.RuneCountInString(line) <= n }
 }
+
+// Capitalized returns a text with a capital first letter, unless it begins with the name of a node.
+func Capitalized(text string) string {
+	if at := NodeID.FindStringIndex(text); text == "" || at != nil && at[0] == 0 {
+		return text
+	}
+	return strings.ToUpper(text[:1]) + text[1:]
+}

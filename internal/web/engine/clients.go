@@ -2,12 +2,15 @@ package engine
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"sort"
 	"strings"
 
 	"lightcone/experiments/scenario"
 	"lightcone/internal/analysis/outage"
 	"lightcone/internal/input/document"
+	"lightcone/internal/web/engine/internal/causes"
 	"lightcone/sim"
 	"lightcone/sim/check"
 )
@@ -17,7 +20,8 @@ func (f findings) experience(o *scenario.Outcome) string {
 	if len(o.History) == 0 {
 		return ""
 	}
-	var succeeded, failed, unanswered, pending int
+	var succeeded, failed, pending int
+	unknown := map[string]int{} // by ending
 	for i := range o.History {
 		switch op := &o.History[i]; {
 		case op.Outcome == check.OK:
@@ -25,27 +29,33 @@ func (f findings) experience(o *scenario.Outcome) string {
 		case op.Outcome == check.Failed:
 			failed++
 		case f.watch.HasEnded(i):
-			unanswered++
+			unknown[unknownEnding(f.watch, i)]++
 		default:
 			pending++
 		}
 	}
 	parts := []string{fmt.Sprintf("%d of %s succeeded", succeeded, document.Counting(len(o.History), "client operation"))}
-	for _, p := range []struct {
-		n    int
-		text string
-	}{
-		{failed, "%d failed"},
-		{unanswered, "%d timed out"},
-		{pending, "%d had not finished when the run ended"},
-		{len(f.stale), "%d returned stale data"},
-		{len(f.forged), "%d returned a value that nobody wrote"},
-	} {
-		if p.n > 0 {
-			parts = append(parts, fmt.Sprintf(p.text, p.n))
+	count := func(n int, what string) {
+		if n > 0 {
+			parts = append(parts, fmt.Sprintf("%d %s", n, what))
 		}
 	}
+	count(failed, "failed")
+	for _, ending := range slices.Sorted(maps.Keys(unknown)) {
+		count(unknown[ending], ending)
+	}
+	count(pending, "had not finished when the run ended")
+	count(len(f.stale), "returned stale data")
+	count(len(f.forged), "returned a value that nobody wrote")
 	return strings.Join(parts, "; ") + "." + longestGap(o.History)
+}
+
+// unknownEnding says how an operation of the history ended if its outcome is unknown.
+func unknownEnding(watch *causes.Watch, operation int) string {
+	if answer := watch.LastAnswer(operation); answer != "" {
+		return "got the answer “" + answer + "”"
+	}
+	return "timed out"
 }
 
 // longestGap describes the longest period without a successful operation, if it stands out.

@@ -57,6 +57,8 @@ type Question struct {
 	SavedBy   string // the version that wrote a link; the defaults of an earlier one are written into the source
 
 	Cast *roles.Cast // run: that of the first run of a comparison, whose faults must hit the same roles here; may be nil
+
+	unmatched roles.Unmatched // set by recast
 }
 
 // Changes holds the parts of a minimized repro that a scenario cannot express.
@@ -121,7 +123,7 @@ func (e Engine) recast(q *Question) error {
 	if q.Cast == nil || q.Changes != nil { // a hunt has fixed its faults
 		return nil
 	}
-	overrides, err := q.Cast.Recast(func(overrides []string) (*scenario.Plan, error) {
+	overrides, unmatched, err := q.Cast.Recast(func(overrides []string) (*scenario.Plan, error) {
 		trial := *q
 		trial.Set = slices.Concat(q.Set, overrides)
 		s, err := e.read(&trial)
@@ -131,6 +133,7 @@ func (e Engine) recast(q *Question) error {
 		return trial.plan(s)
 	})
 	q.Set = append(q.Set, overrides...)
+	q.unmatched = unmatched
 	return err
 }
 

@@ -13,6 +13,7 @@ import (
 	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/input/document"
 	"lightcone/internal/sweep/runs"
+	"lightcone/internal/text/prose"
 	"lightcone/internal/web/engine/internal/causes"
 	"lightcone/internal/web/engine/internal/overview"
 	"lightcone/sim"
@@ -76,13 +77,7 @@ func (f findings) causeOfStaleRead() string {
 	return ""
 }
 
-// asSentence capitalizes a clause, unless it begins with the name of a node.
-func asSentence(clause string) string {
-	if len(clause) > 1 && clause[0] == 'n' && '0' <= clause[1] && clause[1] <= '9' {
-		return clause + "."
-	}
-	return strings.ToUpper(clause[:1]) + clause[1:] + "."
-}
+func asSentence(clause string) string { return prose.Capitalized(clause) + "." }
 
 // causeOfFailure returns a sentence on why a run fails its first check, or "" if it fails none or the cause is not known.
 func (f findings) causeOfFailure(o *scenario.Outcome) string {

@@ -78,6 +78,7 @@ type narrator struct {
 	causes            map[int]causes.Cause // of the stale reads
 	needless          sentence             // the first needless election, as a clause; its text is "" if there is none
 	script            []scenario.Request
+	watch             *causes.Watch // set together with history
 
 	lines    []line
 	events   []sentence  // all that happened, except for summaries
@@ -254,9 +255,9 @@ func (n *narrator) ended(e *sim.Event, note kv.Returned) {
 	result, why, i := "succeeded after "+roughly(e.Time-op.Invoke), "", outcome
 	switch missed, stale := n.stale[p.index]; {
 	case note.Outcome == check.Unknown:
-		result, why = "timed out", ", so the client cannot tell whether it took effect"
-		if op.Op.Kind == check.Get {
-			why = ""
+		result = unknownEnding(n.watch, p.index)
+		if op.Op.Kind != check.Get {
+			why = ", so the client cannot tell whether it took effect"
 		}
 	case note.Outcome == check.Failed: // it was rejected, or never sent because the client could not open a session
 		result = "failed without taking effect"
@@ -293,11 +294,7 @@ func (n *narrator) inspected(at sim.Time, id sim.NodeID, summary string, replace
 	if r.committed {
 		state = "committed"
 	}
-	what := fmt.Sprintf("entry %d (%s)", r.Index, cells[r.Cell].Text)
-	if len(replaced) > 1 {
-		last := replaced[len(replaced)-1]
-		what = fmt.Sprintf("entries %d (%s) to %d (%s)", r.Index, cells[r.Cell].Text, last.Index, cells[last.Cell].Text)
-	}
+	what := entriesOf(replaced, cells)
 	if r.overwritten {
 		n.happened(at, surprising, "%v overwrote its %s %s to match another node's log", id, state, what)
 	} else {

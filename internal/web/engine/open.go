@@ -51,6 +51,8 @@ func (e Engine) open(q *Question) (*Opened, error) {
 			return nil, fmt.Errorf("%s: got a data file that the scenario does not name; open it together with its scenario", o.Files[0].Name)
 		}
 		o.Files = besides(o.Files, q.Files)
+	case markup.Match(main.Data): // a report quotes its scenario and its repro
+		return nil, fmt.Errorf("%s: got a web page or a picture, want a scenario or a repro.json", main.Name)
 	case bytes.Contains(main.Data, []byte(`"lightcone repro `)):
 		return e.openRepro(main)
 	case len(bytes.TrimSpace(main.Data)) == 0:
@@ -69,6 +71,9 @@ func (e Engine) open(q *Question) (*Opened, error) {
 	}
 	return o, nil
 }
+
+// markup matches the start of an HTML or SVG file.
+var markup = regexp.MustCompile(`^\s*<[!?a-zA-Z]`)
 
 // resultField matches a field of the JSON files that a run or a sweep saves.
 var resultField = regexp.MustCompile(`^\s*\{[\s\S]*"(digest|invoke)":`)

@@ -32,7 +32,8 @@ type Run struct {
 	Skips      []Skip
 	Repro      string `json:",omitempty"` // set if the run has a hunt's changes, so that the scenario alone does not give it
 	Sections   []report.Section
-	Cast       *roles.Cast // for a comparison with another protocol
+	Cast       *roles.Cast     // for a comparison with another protocol
+	Unmatched  roles.Unmatched // for the second run of such a comparison
 	Compared   compared
 	stage      []byte
 }
@@ -110,6 +111,10 @@ func (e Engine) run(s *scenario.Scenario, q *Question) (*Run, error) {
 	r.Overview = views.Finish(o)
 	found := findingsOf(o, r.Overview, watch, q.Changes != nil)
 	r.Headline = found.headline(o)
+	if scene := recorded.scene; scene != nil {
+		r.Headline = strings.TrimSpace(scene.lostClocks.sentence + " " + r.Headline)
+	}
+	r.Unmatched = q.unmatched
 	r.Fails = failure(o) != ""
 	r.Cast = roles.CastOf(p, watch.Log())
 	r.Skips = skipsOf(p)
@@ -126,6 +131,9 @@ func (e Engine) run(s *scenario.Scenario, q *Question) (*Run, error) {
 		a.Clip(r.Scene.From, r.Scene.To)
 	}
 	markMisordered(o, r.Overview.Clocks)
+	if scene := recorded.scene; scene != nil {
+		markOverwrites(o, scene.overwrites, r.Moment.At)
+	}
 	if failed := failedCheck(o); failed.Verdict == sim.Violation && len(o.Picture.Marks) > 0 { // the headline has the details
 		o.Picture.Marks[0].Caption = "violates “" + failed.Label() + "”"
 	}

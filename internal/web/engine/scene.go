@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"lightcone/experiments/scenario"
+	"lightcone/internal/text/faultwords"
 	"lightcone/internal/web/engine/internal/causes"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
@@ -45,6 +46,10 @@ type sceneRecorder struct {
 	lastSender    sim.NodeID  // of the last message that was delivered
 	omissions     []*omission // the active omission faults
 	liedAt        []sim.Time  // by node: when it was first seen to have lied, or sim.Never
+	impairments   impairments
+	lostClocks    lostClocks
+	handler       uint64 // the ID of the latest delivery, timeout or start
+	overwrites    []overwrite
 }
 
 // cue is something that the narrator must be told.
@@ -81,6 +86,7 @@ func (r *sceneRecorder) skipTo(from sim.Time) {
 	r.cutOff = sim.Never
 	r.steps = 0
 	r.cues = slices.DeleteFunc(r.cues, func(c cue) bool { return c.fromStep })
+	r.overwrites = nil
 	clear(r.summaries)
 	r.states.skipTo(from)
 }
@@ -103,6 +109,9 @@ func (r *sceneRecorder) observe(e *sim.Event) {
 	}
 	if e.Kind == sim.Deliver {
 		r.lastSender = e.From
+	}
+	if e.Kind == sim.Deliver || e.Kind == sim.Timeout || e.Kind == sim.Init {
+		r.handler = e.ID
 	}
 	if r.isNews(e) {
 		kept := *e
@@ -141,6 +150,9 @@ func (r *sceneRecorder) isNews(e *sim.Event) bool {
 // faulted cues a fault or a repair. An omission fault that loses only one message is told as the loss of that message instead.
 func (r *sceneRecorder) faulted(e *sim.Event) {
 	at, told := e.Time, toldFault{e.Kind, e.Node, faultClause(e)}
+	if ending := r.impairments.follow(faultwords.Teller{Past: true}, e.Node, e.Impairment, e.Action); ending != "" {
+		told.clause = ending
+	}
 	if told.clause == "" {
 		return
 	}
@@ -213,6 +225,10 @@ func (r *sceneRecorder) step(v sim.View) {
 	r.steps++
 	for id := first; id <= last; id++ {
 		summary, replaced := r.states.inspect(v, id)
+		r.lostClocks.inspect(v, id)
+		if len(replaced) > 0 {
+			r.overwrites = append(r.overwrites, overwrite{now, r.handler, overwriteCaption(id, replaced, r.states.Cells)})
+		}
 		if v.Lied(id) {
 			r.liedAt[id] = min(r.liedAt[id], now)
 			summary = "" // what a traitor decides does not count
@@ -251,6 +267,7 @@ func (r *sceneRecorder) sceneOf(o *scenario.Outcome, found findings) *Scene {
 	n.stale = found.stale
 	n.forged = found.forged
 	n.causes = found.causes
+	n.watch = found.watch
 	if at, clause, ok := found.watch.FirstElection(); ok {
 		n.needless = sentence{at: at, text: clause}
 	}

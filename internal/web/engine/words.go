@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -64,9 +65,12 @@ func jointClause(faults []toldFault) string {
 // rewordFaults replaces the syntax of faults in a trace with sentences, which the diagram then shows.
 func rewordFaults(t *trace.Trace) {
 	t.Events = slices.DeleteFunc(t.Events, func(e trace.Event) bool { return faultwords.Announces(e.Action()) })
+	var teller faultwords.Teller
+	var active impairments
 	for i := range t.Events {
 		if e := &t.Events[i]; e.Kind == sim.Custom {
-			e.Text = faultwords.Teller{}.Clause(e.Node, e.Action(), e.Text, e.Impairment)
+			ending := active.follow(teller, e.Node, e.Impairment, e.Action)
+			e.Text = cmp.Or(ending, teller.Clause(e.Node, e.Action(), e.Text, e.Impairment))
 		}
 	}
 }

@@ -75,7 +75,7 @@ func (s served) detailsOfTimestamps(t *testing.T) {
 				}
 			}
 			require.Equal(t, []int{counts[past], counts[future], counts[concurrent]}, d.Counts, "%s: %s", fragment, d.Text)
-			if protocol == "vector" && !restarts {
+			if protocol == "vector" {
 				sum := 0
 				for _, entry := range d.clock() {
 					sum += entry
@@ -108,14 +108,14 @@ func (s served) faultTimes(t *testing.T) {
 				continue
 			}
 			r.compareWith(second)
+			if second == "kv" { // its only server has no partner for a link
+				r.sees("field-error", "no counterpart in kv")
+				continue
+			}
 			times := ask[[][]float64](r.tab, `(await import('./player.js')).player.stages.map(({ r }) =>
 				[...new Set([...r.time].filter((_, i) => r.kind[i] >= 13 && r.kind[i] <= 20))])`)
 			require.NotEmpty(t, times[1], "%s and %s: %s", first, second, r.text("notice"))
-			if second == "kv" { // its only server has no partner for a link
-				require.Subset(t, times[0], times[1], "%s and %s", first, second)
-			} else {
-				require.Equal(t, times[0], times[1], "%s and %s", first, second)
-			}
+			require.Equal(t, times[0], times[1], "%s and %s", first, second)
 		}
 	}
 }

@@ -9,8 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/chromedp/cdproto/emulation"
-	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -21,7 +19,7 @@ import (
 // openLow opens a link in the window of a small laptop.
 func (s served) openLow(t *testing.T, fragment string) reader {
 	r := reader{s.open(t, fragment)}
-	r.do(chromedp.EmulateViewport(1366, 650))
+	r.resize(1366, 650)
 	r.drawn()
 	return r
 }
@@ -57,7 +55,7 @@ func digestOfRun(t *testing.T, args ...string) string {
 func (s served) sixActions(t *testing.T) {
 	for _, screen := range [][2]int64{{1366, 650}, {390, 844}} {
 		r := reader{s.open(t, "#start")}
-		r.do(chromedp.EmulateViewport(screen[0], screen[1]))
+		r.resize(screen[0], screen[1])
 		require.True(t, r.onScreen("#scenario"))
 		ask[bool](r.tab, `$('scenario').value = 'raft', $('scenario').dispatchEvent(new Event('change'))`)
 		r.idle()
@@ -251,7 +249,5 @@ func (s served) tourViolation(t *testing.T) {
 }
 
 func (r reader) reduceMotion() {
-	features := []*emulation.MediaFeature{{Name: "prefers-reduced-motion", Value: "reduce"}}
-	_, err := chromedp.Call(r.ctx, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Features: features})
-	require.NoError(r, err)
+	require.NoError(r, r.page.Prefer("prefers-reduced-motion", "reduce"))
 }

@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/chromedp/chromedp"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
@@ -46,7 +45,7 @@ func (s served) wholeCards(t *testing.T) {
 	assert.Empty(t, r.cutOffCards(), "after actions")
 	r.screenshot("cards-1366")
 
-	r.do(chromedp.EmulateViewport(1366, 450))
+	r.resize(1366, 450)
 	assert.NotEmpty(t, r.cutOffCards(), "the check notices a window that is too low")
 }
 
@@ -75,7 +74,7 @@ func (s served) usableControls(t *testing.T) {
 // The helpers act and press fail if a button is off the screen.
 func (s served) logsOnAPhone(t *testing.T) {
 	r := s.openStill(t, "#watch=raft")
-	r.do(chromedp.EmulateViewport(390, 750))
+	r.resize(390, 750)
 	r.drawn()
 	r.act("cut", 2).act("write")
 	r.screenshot("logs-390")

@@ -5,9 +5,9 @@ package site_test
 import (
 	_ "embed"
 	"fmt"
+	"strings"
 	"testing"
 
-	"github.com/chromedp/chromedp"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
@@ -28,8 +28,8 @@ type layout struct {
 
 func (r reader) layout() layout {
 	r.drawn()
-	l, err := chromedp.Run(r.ctx, chromedp.Evaluate[layout](measureLayout, chromedp.EvalAwaitPromise))
-	require.NoError(r, err)
+	var l layout
+	require.NoError(r, r.page.Evaluate(strings.TrimSuffix(strings.TrimSpace(measureLayout), ";"), &l))
 	return l
 }
 
@@ -51,7 +51,7 @@ func (r reader) checkLayout() {
 
 func (s served) plantedLayouts(t *testing.T) {
 	r := reader{s.open(t, "#tour=raft-replication&step=3")}
-	r.do(chromedp.EmulateViewport(1366, 768))
+	r.resize(1366, 768)
 	r.checkLayout()
 	with := func(id, style string) layout {
 		const setStyle = `$(%q).style.cssText = %q, true`
@@ -72,7 +72,7 @@ func (s served) cover(t *testing.T) {
 	r := reader{s.open(t, "#start")}
 	r.await(frame + `.contentWindow.lightcone?.arrows() > 0`)
 	for _, screen := range [][2]int64{{390, 844}, {1366, 768}} {
-		r.do(chromedp.EmulateViewport(screen[0], screen[1]))
+		r.resize(screen[0], screen[1])
 		r.screenshot(fmt.Sprint("start-", screen[0]))
 		require.True(t, ask[bool](r.tab, `$('topics').querySelector('a').getBoundingClientRect().bottom < innerHeight`), "a question fits below the run")
 	}

@@ -25,7 +25,13 @@ func TestFaultsAreToldInSentences(t *testing.T) {
 		"clock-step, node: 1, by: 1s":                 "n1's clock jumped forward by 1s",
 		"disk-slow, node: 1, factor: 5":               "n1's disk began to run 5 times slower",
 		"disk-lost, node: 1":                          "n1 lost everything on its disk",
-		"crash, node: leader":                         "crashed",
+		"disturb, delay: 5ms, for: 100ms":             "the network ceased to add a delay of 5ms to the messages",
+		"slow, node: 1, factor: 3, for: 100ms":        "n1 returned to normal",
+
+		"slow, node: 1, factor: 3, for: 100ms}, {at: 1s, kind: slow, node: 1, factor: 2":           "n1 ceased to run 3 times slower",
+		"disk-slow, node: 1, factor: 2}, {at: 1s, kind: disk-slow, node: 1, factor: 5, for: 100ms": "n1's disk ceased to run 5 times slower",
+
+		"crash, node: leader": "crashed",
 	} {
 		question, _ := json.Marshal(engine.Question{Verb: "run", Source: fmt.Sprintf(cluster, fault), Seed: 1})
 		var run struct {

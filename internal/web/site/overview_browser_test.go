@@ -10,7 +10,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/chromedp/chromedp"
 	"github.com/stretchr/testify/require"
 )
 
@@ -155,7 +154,7 @@ func (s served) firstScreens(t *testing.T) {
 	open := func(name, answer string) reader {
 		r := reader{s.open(t, "#name="+name)}
 		for _, screen := range screens {
-			r.do(chromedp.EmulateViewport(screen[0], screen[1]))
+			r.resize(screen[0], screen[1])
 			r.drawn()
 			r.screenshot(fmt.Sprintf("%s-%d", name, screen[0]))
 			require.True(t, ask[bool](r.tab, `document.querySelector(%q).getBoundingClientRect().bottom < innerHeight`, answer), name)

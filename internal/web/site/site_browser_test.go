@@ -9,21 +9,20 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/chromedp/cdproto/emulation"
-	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/testkit/browsertest"
 	"lightcone/sim"
 )
 
 const welcome = "#name=five-servers"
 
 func TestBrowser(t *testing.T) {
-	s := serve(t)
+	s := serve(t, browsertest.Chromium)
 	t.Run("size and speed", s.sizeAndSpeed)
 	t.Run("a crash by click, and its link", s.crash)
 	t.Run("the printed command serves it", s.byPrintedCommand)
@@ -40,6 +39,8 @@ func TestBrowser(t *testing.T) {
 	t.Run("generals", s.generals)
 	t.Run("truth", s.truth)
 	t.Run("agreement", s.agreement)
+	t.Run("only what happened", s.onlyWhatHappened)
+	t.Run("no work is lost", s.noWorkIsLost)
 	t.Run("another protocol", s.otherProtocol)
 	t.Run("a violation in the words of its tour", s.tourViolation)
 	t.Run("the keyboard alone", s.keyboard)
@@ -67,6 +68,23 @@ func TestBrowser(t *testing.T) {
 	t.Run("where two runs diverge", s.divergence)
 	t.Run("every protocol", s.everyProtocol)
 	t.Run("what goes wrong", s.wrong)
+}
+
+// TestFirefox repeats the tests of the tours and of links.
+func TestFirefox(t *testing.T) {
+	serve(t, browsertest.Firefox).toursAndLinks(t)
+}
+
+func (s served) toursAndLinks(t *testing.T) {
+	t.Run("a crash by click, and its link", s.crash)
+	t.Run("links and repros of a released version", s.released)
+	t.Run("what goes wrong", s.wrong)
+	t.Run("a tour", s.tour)
+	t.Run("a delayed message", s.delayedMessage)
+	t.Run("a violation in the words of its tour", s.tourViolation)
+	t.Run("a new step hides the last run", s.newStep)
+	t.Run("the start page shows a run", s.cover)
+	t.Run("every Try of every tour", s.tries)
 }
 
 // A visit loads one engine and at most all the other files. The limit holds even if the web server does not compress them.
@@ -99,7 +117,7 @@ func (s served) crash(t *testing.T) {
 	before := p.digest()
 	require.Equal(t, digestOfTheCommand(t, "raft-wan", "7"), before)
 	at := ask[[2]float64](p, `[$('stage-0').getBoundingClientRect()].map((b) => [b.left + b.width / 2, b.top + 60])[0]`)
-	p.do(chromedp.MouseClickXY(at[0], at[1]))
+	p.clickAt(at[0], at[1])
 	p.click("#crash")
 	require.Contains(t, p.value("source"), "{kind: crash, nodes: [0], at: ")
 	require.Contains(t, p.text("node-0"), "down")
@@ -157,9 +175,8 @@ func (s served) keyboard(t *testing.T) {
 
 func (s served) phone(t *testing.T) {
 	p := s.open(t, welcome)
-	p.do(chromedp.EmulateViewport(360, 740))
-	_, err := chromedp.Call(p.ctx, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: "dark"}}})
-	require.NoError(t, err)
+	p.resize(360, 740)
+	require.NoError(t, p.page.Prefer("prefers-color-scheme", "dark"))
 	old := p.crowned()[0]
 	p.click(old)
 	p.click("#cut")

@@ -9,8 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/chromedp/cdproto/emulation"
-	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 	"github.com/stretchr/testify/require"
 )
@@ -75,9 +73,7 @@ func (s served) termHues(t *testing.T) {
 	const minDegrees = 30
 	p := s.open(t, welcome)
 	for _, scheme := range []string{"light", "dark"} {
-		features := []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: scheme}}
-		_, err := chromedp.Call(p.ctx, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Features: features})
-		require.NoError(t, err)
+		require.NoError(t, p.page.Prefer("prefers-color-scheme", scheme))
 		require.Equal(t, p.hue("frames[0]", "--role-1"), p.hue("window", "--up"), scheme)
 		require.Equal(t, p.hue("frames[0]", "--crash"), p.hue("window", "--down"), scheme)
 		for _, term := range []string{"--term-1", "--term-2", "--term-3", "--term-4", "--term-5"} { // term 0 is gray

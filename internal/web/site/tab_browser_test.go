@@ -3,7 +3,6 @@
 package site_test
 
 import (
-	"context"
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
@@ -16,8 +15,6 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/chromedp/cdproto/page"
-	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -29,13 +26,13 @@ import (
 
 // served is the page of a user's module, served as static files from a subfolder of an ordinary web server.
 type served struct {
-	browser  context.Context
+	browser  browsertest.Browser
 	dir, url string
 	module   string // the folder in which the page was written
 	printed  string // the output of that command
 }
 
-func serve(t *testing.T) served {
+func serve(t *testing.T, start func(t *testing.T, width int) browsertest.Browser) served {
 	root := t.TempDir()
 	lightcone(t, "new", filepath.Join(root, "mine"))
 	write := exec.Command("go", "run", ".", "page", "../course")
@@ -44,7 +41,7 @@ func serve(t *testing.T) served {
 	require.NoError(t, err, "%s", out)
 	server := httptest.NewServer(http.FileServer(http.Dir(root)))
 	t.Cleanup(server.Close)
-	return served{browsertest.Start(t, 1300), filepath.Join(root, "course"), server.URL + "/course/", write.Dir, string(out)}
+	return served{start(t, 1300), filepath.Join(root, "course"), server.URL + "/course/", write.Dir, string(out)}
 }
 
 // byPrintedCommand opens the page through the command that lightcone page prints.
@@ -80,27 +77,26 @@ func digestOfTheCommand(t *testing.T, scenario, seed string) string {
 
 type tab struct {
 	*testing.T
-	ctx context.Context
+	page browsertest.Page
 }
 
 func (s served) open(t *testing.T, fragment string) tab {
-	p := tab{t, browsertest.Tab(t, s.browser, s.url)}
-	p.do(chromedp.Navigate(s.url + fragment))
+	p := tab{t, s.browser.Open(t, s.url)}
+	require.NoError(t, p.page.Navigate(s.url+fragment))
 	p.await(`performance.getEntriesByName('ready').length`)
 	return p
 }
 
-func (p tab) do(actions ...chromedp.Action[chromedp.Void]) {
-	p.Helper()
-	require.NoError(p, chromedp.Do(p.ctx, actions...))
-}
+func (p tab) resize(width, height int64) { require.NoError(p, p.page.Resize(width, height)) }
+func (p tab) clickAt(x, y float64)       { require.NoError(p, p.page.Click(x, y)) }
+func (p tab) pressKey(key string)        { require.NoError(p, p.page.Press(key, false)) }
 
 // ask returns the value of an expression, which may use await, $ and session.
 func ask[T any](p tab, format string, args ...any) T {
 	p.Helper()
 	expression := `(async () => { const { $ } = await import('./dom.js'), { session } = await import('./session.js'); return ` + fmt.Sprintf(format, args...) + `; })()`
-	v, err := chromedp.Run(p.ctx, chromedp.Evaluate[T](expression, chromedp.EvalAwaitPromise))
-	require.NoError(p, err, format)
+	var v T
+	require.NoError(p, p.page.Evaluate(expression, &v), format)
 	return v
 }
 
@@ -119,7 +115,13 @@ func (p tab) digest() string         { return ask[string](p, `document.body.data
 
 func (p tab) click(selector string) {
 	p.Helper()
-	p.do(chromedp.Click(chromedp.CSS(selector)))
+	p.await(fmt.Sprintf(`document.querySelector(%q)?.checkVisibility()`, selector))
+	at := ask[[2]float64](p, `[document.querySelector(%q)].map((e) => {
+		const middle = () => [e.getBoundingClientRect()].map((b) => [b.left + b.width / 2, b.top + b.height / 2])[0];
+		if (!e.contains(document.elementFromPoint(...middle()))) e.scrollIntoView({ block: 'center', inline: 'center' });
+		return middle();
+	})[0]`, selector)
+	p.clickAt(at[0], at[1])
 	p.idle()
 }
 
@@ -130,14 +132,14 @@ func (p tab) keys(selector, keys string) {
 		switch way := ask[int](p, `document.activeElement.compareDocumentPosition(document.querySelector(%q))`, selector); {
 		case way == 0:
 			for _, key := range keys {
-				p.do(chromedp.KeyEvent(string(key)))
+				p.pressKey(string(key))
 			}
 			p.idle()
 			return
 		case way&2 != 0:
-			p.do(chromedp.KeyEvent(kb.Tab, chromedp.KeyModifiers(chromedp.ModifierShift)))
+			require.NoError(p, p.page.Press(kb.Tab, true))
 		default:
-			p.do(chromedp.KeyEvent(kb.Tab))
+			p.pressKey(kb.Tab)
 		}
 	}
 	p.Fatalf("the Tab key does not reach %s", selector)
@@ -172,8 +174,7 @@ func (p tab) noBarriers() {
 	}
 	axe, err := os.ReadFile(os.Getenv("LIGHTCONE_AXE"))
 	require.NoError(p, err)
-	_, err = chromedp.Call(p.ctx, page.AddScriptToEvaluateOnNewDocument, page.AddScriptToEvaluateOnNewDocumentParams{Source: string(axe), RunImmediately: new(true)})
-	require.NoError(p, err)
+	require.NoError(p, p.page.Inject(string(axe)))
 	for _, in := range []string{"window", "frames[0]"} {
 		assert.Empty(p, ask[[]string](p, `(await %s.axe.run({ iframes: false, preload: false })).violations.flatMap((v) => v.nodes.map((n) => v.id + ': ' + n.html))`, in), in)
 	}

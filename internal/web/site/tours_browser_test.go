@@ -6,7 +6,6 @@ import (
 	"os"
 	"testing"
 
-	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 	"github.com/stretchr/testify/require"
 )
@@ -27,7 +26,7 @@ func (p tab) link() string {
 
 func (s served) tour(t *testing.T) {
 	p := s.open(t, "#start")
-	p.do(chromedp.EmulateViewport(390, 844))
+	p.resize(390, 844)
 	require.False(t, ask[bool](p, `performance.getEntriesByType('resource').some((r) => r.name.includes('.wasm'))`), "the start page loads no engine")
 	require.GreaterOrEqual(t, ask[int](p, `$('topics').querySelectorAll('a').length`), 10)
 	require.Greater(t, ask[int](p, `$('all-scenarios').querySelectorAll('a').length`), 100)
@@ -118,7 +117,7 @@ func (s served) minimized(t *testing.T) {
 
 func (s served) delayedMessage(t *testing.T) {
 	r := reader{s.open(t, "#tour=vector-clocks&step=2")}
-	r.do(chromedp.EmulateViewport(1366, 768))
+	r.resize(1366, 768)
 	r.press("#tour-all")
 	r.drawn()
 	r.press("#delay")

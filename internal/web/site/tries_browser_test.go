@@ -12,7 +12,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -262,7 +261,7 @@ func (s served) tries(t *testing.T) {
 	require.Len(t, tours, len(tries))
 	for _, screen := range [][2]int64{{390, 844}, {1366, 768}} {
 		page := s.open(t, "#start") // a tab has a time limit, and every fault plays for a few seconds
-		page.do(chromedp.EmulateViewport(screen[0], screen[1]))
+		page.resize(screen[0], screen[1])
 		for _, tour := range tours {
 			require.Len(t, tries[tour.Name], len(tour.Steps), "%s needs a test for each Try", tour.Name)
 			for i, step := range tour.Steps {
@@ -273,7 +272,7 @@ func (s served) tries(t *testing.T) {
 				}
 				name = fmt.Sprintf("%s-%d", name, screen[0])
 				t.Run(name, func(t *testing.T) {
-					r := reader{tab{t, page.ctx}}
+					r := reader{tab{t, page.page}}
 					r.openStep(tour.Name, i+1)
 					r.screenshot(name)
 					r.checkLayout()
@@ -310,7 +309,7 @@ func (r reader) drawn() {
 func (r reader) screenshot(name string) {
 	if dir := os.Getenv("LIGHTCONE_SHOTS"); dir != "" {
 		r.drawn()
-		png, err := chromedp.Run(r.ctx, chromedp.CaptureScreenshot())
+		png, err := r.page.Screenshot()
 		require.NoError(r, err)
 		require.NoError(r, os.WriteFile(filepath.Join(dir, name+".png"), png, 0o644))
 	}
@@ -324,7 +323,7 @@ func (r reader) pressAt(selector string, share float64) {
 		return b.left >= 0 && b.top >= 0 && b.right <= innerWidth && b.bottom <= innerHeight && e.contains(document.elementFromPoint(x, y)) ? [x, y] : [];
 	})`, selector, share)
 	require.NotEmpty(r, at, "%s is not on screen", selector)
-	r.do(chromedp.MouseClickXY(at[0], at[1]))
+	r.clickAt(at[0], at[1])
 	r.idle()
 }
 
@@ -366,7 +365,7 @@ func (r reader) drag(ns float64) {
 		if off < 0 {
 			key, by = kb.ArrowLeft, 1
 		}
-		r.do(chromedp.KeyEvent(key))
+		r.pressKey(key)
 		off += by
 	}
 }
@@ -434,7 +433,7 @@ func (r reader) clickDiagram(point string) reader {
 		return [frame.left + $('stage-0').clientLeft + x, frame.top + $('stage-0').clientTop + y];
 	})[0]`, point)
 	r.drawn()
-	r.do(chromedp.MouseClickXY(at[0], at[1]))
+	r.clickAt(at[0], at[1])
 	r.drawn()
 	return r
 }

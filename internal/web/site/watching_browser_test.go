@@ -8,7 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -179,7 +178,7 @@ func (s served) visibleState(t *testing.T) {
 		r.screenshot("state-1366")
 		assert.True(t, r.onScreen("#log"), link)
 
-		r.do(chromedp.EmulateViewport(390, 750))
+		r.resize(390, 750)
 		r.drawn()
 		r.screenshot("state-390")
 		assert.True(t, r.onScreen("#log"), link)
@@ -192,10 +191,10 @@ func (s served) visibleState(t *testing.T) {
 	}
 	r := s.openStill(t, "#start")
 	for _, name := range []string{"two-phase-commit", "quorum", "vector"} {
-		r.do(chromedp.EmulateViewport(1366, 650))
+		r.resize(1366, 650)
 		r.visit("#watch=" + name)
 		assert.True(t, r.onScreen("#node-0") && r.onScreen("#node-2"), name)
-		r.do(chromedp.EmulateViewport(390, 750))
+		r.resize(390, 750)
 		r.screenshot("phone-" + name)
 	}
 }

@@ -56,10 +56,10 @@ class Stage extends Viewer {
   }
 
   click(x, y) {
-    if (super.click(x, y)) return;
+    if (super.click(x, y) || this.sel !== NONE) return; // a click on an event selects only that event
     const nodes = nodesAt(this, y), [from, to] = this.times(), grain = Math.max(1, niceStep((to - from) / 500));
-    const time = this.sel !== NONE || x < this.gutter ? this.now : Math.round(tickTime(this, uAt(this, x)) / grain) * grain;
-    this.host.pointed(this, time, nodes.length > 1 && nodes.includes(this.r.node[this.sel]) ? this.r.node[this.sel] : nodes[0]);
+    const time = x < this.gutter ? this.now : Math.round(tickTime(this, uAt(this, x)) / grain) * grain;
+    this.host.pointed(this, time, nodes[0]);
   }
 
   paintCursor() {

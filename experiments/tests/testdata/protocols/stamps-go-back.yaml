@@ -1,5 +1,6 @@
 # n0 restarts without its logical clock, and its wall clock has been set back.
 protocol: hlc
+params: {durable: false}
 nodes: 2
 duration: 2s
 faults:

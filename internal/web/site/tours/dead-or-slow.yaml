@@ -15,7 +15,7 @@ steps:
     show: [graph, timeline]
     expect: [40 % of, "most surfaced at shop, which was waiting for its calls"]
   - set: ["services.shop.calls[reviews].limit=4", "services.shop.calls[reviews].timeout=20s"]
-    caption: A bulkhead lets at most 4 workers wait for reviews. Further calls fail at once, as if reviews were dead, and the other 6 workers keep the shop open. About 99.9 % of the operations succeed.
+    caption: A bulkhead lets at most 4 workers wait for reviews. Further calls fail at once, as if reviews were dead, and the other 6 workers keep the shop open. The timeline shows that almost no operation fails.
     try: Clear the limit, and set the timeout to 200ms instead. More operations fail than with the bulkhead.
     settings: ["services.shop.calls[0].limit", "services.shop.calls[0].timeout"]
     expect: ["99.9", degraded]

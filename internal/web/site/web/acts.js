@@ -82,8 +82,9 @@ const toChosen = (verb, kind, keys) => chosen.length ? fault(`you ${verb} ${name
 // crashInBroadcast crashes the selected node inside the handler whose messages are in flight, or returns null if there is no such handler.
 // A store's heartbeats are nearly always in flight, and another run has other handlers, so there a crash is a plain one.
 function crashInBroadcast() {
-  const { Values, Serves } = session.runs[0].Reading;
-  const isPlain = Serves || session.state.other || Values.budget; // a budget may refuse a fault
+  const { Values, Defaults, Serves } = session.runs[0].Reading;
+  const addsWrites = 'params.durable' in Defaults && player.stages[0].r.given; // a crash makes logical clocks durable, which changes the handlers
+  const isPlain = Serves || addsWrites || session.state.other || Values.budget; // a budget may refuse a fault
   const cut = chosen.length === 1 && !isPlain && player.stages[0].broadcast(chosen[0]);
   if (!cut) return null;
   const whom = cut.reached.map((j) => 'n' + j).join(', ');
@@ -168,7 +169,20 @@ const OVER = 'The run was stopped here, as the headline says. Go back in time fi
 
 const changesThePast = (id) => ['undo', 'lose', 'delay'].includes(id) || id === 'lie' && (chosenAreLiars() || !session.runs[0].Reading.Serves);
 
-const plan = (id) => !changesThePast(id) && session.runs[0].Stopped && session.now >= player.stages[0].r.head.end ? OVER : ACTS[id]();
+// onlyInFirstRun says why the other protocol of a comparison could not get an action, or returns '' if it can.
+function onlyInFirstRun(id) {
+  const { other } = session.state;
+  if (!starterOf(other) || id === 'heal' || id === 'undo' || id === 'lie' && chosenAreLiars()) return '';
+  if (id === 'lose' || id === 'delay') return `${other} sends other messages, so only one run would get this action. End the comparison first.`;
+  const alone = chosen.filter((j) => session.runs[1].Unmatched.Nodes?.includes(j));
+  if (!alone.length || id === 'cut' && alone.length < chosen.length) return '';
+  return `${other} has no node with the role of ${names(alone)}, so only one run would get this action. Select another node, or end the comparison.`;
+}
+
+function plan(id) {
+  if (!changesThePast(id) && session.runs[0].Stopped && session.now >= player.stages[0].r.head.end) return OVER;
+  return onlyInFirstRun(id) || ACTS[id]();
+}
 
 // act runs the scenario with an action. After a fault, the run plays on to the effect, so that the reader sees the timers run out.
 function act(id, how) {

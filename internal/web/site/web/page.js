@@ -4,6 +4,7 @@ import { forgetChoice, showNodes } from './acts.js';
 import { showConditions } from './conditions.js';
 import { showDivergence } from './divergence.js';
 import { $, complainAt, download, element, notify, option, verbatim } from './dom.js';
+import { hasTypedText, offerText } from './editor.js';
 import { Engine, contents } from './engine.js';
 import { showBugs } from './hunt.js';
 import { base64, fragmentOf, isSeed, readFragment } from './link.js';
@@ -24,9 +25,10 @@ import { showUsableControls } from './usable.js';
 const MOST = 4 << 20; // bytes of the files that are opened
 
 let refused; // the state of the last file that could not be run; the table that it lacks may be opened next
+let shownState; // the state that showScenario has shown last
 let opened; // the fragment that the page has opened or written
 
-const fileName = () => (session.state.Name.replace(/[^\w.-]/g, '-').replace(/^[.-]+/, '') || 'scenario') + '.yaml';
+const fileName = ({ Name } = session.state) => (Name.replace(/[^\w.-]/g, '-').replace(/^[.-]+/, '') || 'scenario') + '.yaml';
 
 // optionOf returns a scenario's value in the menu: its index, the name of a starter, or '' for the user's own.
 function optionOf({ Name, Source }) {
@@ -50,10 +52,13 @@ async function showScenario(how) {
   $('headline').textContent = headline();
   $('headline').className = session.runs.some((r) => r.Fails) ? 'bad' : '';
   $('sentence').textContent = [how.says, (how.Retimed || how.Acted && !how.Request && !how.fromStart) && run.Scene && run.Moment.Says].filter(Boolean).join(' ');
-  $('source').value = state.Source;
+  $('headline').toggleAttribute('data-whole-run', Boolean(run.Scene?.Requests?.length));
+  offerText(state.Source, session.usedText);
   $('command').textContent = contents.Program + (run.Repro ? ' replay repro.json' : ` run ${fileName()} --seed ${state.Seed}`);
   if (run.Repro) $('sentence').append(' This run has a hunt’s changes, which its YAML does not show.');
-  session.draft = null;
+  const { Name, Files } = { Name: 'mine', ...shownState, ...session.draft }; // typed text keeps its name and its data files
+  session.draft = hasTypedText() ? { Name, Files } : null;
+  shownState = state;
   refused = null;
   showResults();
   showBugs();
@@ -108,27 +113,34 @@ async function reopen(what, link) {
   if (!await change(link.state, { Set: link.Set, SavedBy: link.version, At: link.At, times: link.times, playsFrom: link.playsFrom, playsWindow: link.playsWindow, origin, isFile: what === 'file' })) return;
   if (link.digest && link.digest !== session.runs[0].Digest) {
     notify(`${origin}The scenario and seed are those of the ${what}, but they run differently here. To see the original run, give the YAML to the program that made the ${what}.`,
-      { 'Download the YAML': $('download').onclick, 'Look for a seed that fails'() { $('hunt-box').open = true; $('hunt-go').focus(); } });
+      { 'Download the YAML': downloadRun, 'Look for a seed that fails'() { $('hunt-box').open = true; $('hunt-go').focus(); } });
   } else if (origin) notify(origin + (link.digest ? 'The run is the same.' : 'The run may differ.'));
 }
 
-$('scenario').append(element('option', { value: '-', hidden: '', disabled: '' }, 'Open a scenario'), element('option', { value: '' }, 'Your own (paste)'), ...[...new Set(contents.Scenarios.map((s) => s.Group))].map((label) =>
+$('scenario').append(element('option', { value: '-', hidden: '', disabled: '' }, 'Open a scenario'), ...[...new Set(contents.Scenarios.map((s) => s.Group))].map((label) =>
   element('optgroup', { label }, ...contents.Scenarios.flatMap((s, i) => s.Group === label ? option(i, s.Name) : []))));
 
 const firstGroup = $('scenario').querySelector('optgroup');
 firstGroup.after(element('optgroup', { label: 'A protocol by its name' }, ...contents.Starters.map((s) => option(s.Name))));
+$('scenario').append(element('option', { value: '' }, 'Your own (paste)'));
+
+// In a closed menu, these keys choose each option on the way to the wanted one. The focus must stay for the next key.
+let isBrowsing = false;
+$('scenario').onkeydown = ({ key }) => { isBrowsing = /^(Arrow|Page|Home$|End$|\S$)/.test(key); };
+$('scenario').onpointerdown = () => { isBrowsing = false; };
 
 $('scenario').onchange = ({ target }) => {
   const first = onStartPage() && !session.state;
-  keepInHistory();
+  if (target.value || onStartPage()) keepInHistory(); // otherwise Run does
   leaveStartPage();
   leaveTour();
   if (first && !target.value) $('headline').textContent = 'Paste a scenario below, and press Run.';
   if (target.value) return choose(watchedOf(target.value) ?? contents.Scenarios[target.value]);
   session.draft = { Name: 'mine', Files: [], Seed: '1', other: null, Changes: null };
   $('source-box').open = true;
+  if (isBrowsing) return;
   $('source').focus();
-  $('source').select();
+  if (!hasTypedText()) $('source').select();
 };
 
 $('seed').onchange = ({ target }) => {
@@ -150,22 +162,36 @@ $('share').onclick = async () => {
 function typed() {
   const state = { Name: 'mine', Seed: '1', ...session.state, ...session.draft }, Source = $('source').value;
   const isSame = Source === state.Source?.replaceAll('\r\n', '\n');
-  return { ...state, Source, Changes: isSame && state.Changes || null, ownTiming: isSame ? state.ownTiming : undefined };
+  return { ...state, Source, Changes: isSame && state.Changes || null, ownTiming: isSame ? state.ownTiming : undefined, grown: isSame ? state.grown : undefined };
 }
 
 $('run').onclick = async () => {
-  await change(typed());
+  const state = typed();
+  await change(state, { isEdit: Boolean(session.state) && state.Source !== session.state.Source });
   scrollTo(0, 0); // to the run, or to what is wrong
 };
 
 $('download').onclick = async () => {
   await settled();
-  if (!session.state) return;
-  if (session.runs[0].Repro) return download('repro.json', session.runs[0].Repro);
-  const line = /^# .* --seed \d+\r?\n/;
-  download(fileName(), `# ${$('command').textContent}\n${session.state.Source.replace(line, '')}`);
-  for (const f of session.state.Files ?? []) if (/\.(csv|txt|prom|om)$/i.test(f.name)) download(f.name, f.text);
+  if (hasTypedText()) downloadScenario(typed()); else downloadRun();
 };
+
+function downloadRun() {
+  if (!session.state) return;
+  if (session.runs[0].Repro) download('repro.json', session.runs[0].Repro); else downloadScenario(session.state);
+}
+
+function downloadScenario(state) {
+  const line = /^# .* --seed \d+\r?\n/, name = fileName(state);
+  download(name, `# ${contents.Program} run ${name} --seed ${state.Seed}\n${state.Source.replace(line, '')}`);
+  for (const f of state.Files ?? []) if (/\.(csv|txt|prom|om)$/i.test(f.name)) download(f.name, f.text);
+}
+
+// ownerOf returns the scenario to which data files belong if they are opened alone: the latest that names one of them.
+function ownerOf(files) {
+  const candidates = [session.draft?.Source && typed(), refused, typed(), session.state];
+  return candidates.find((state) => files.some((f) => state?.Source?.includes(f.name))) ?? typed();
+}
 
 $('open').onchange = async ({ target }) => {
   const chosen = [...target.files];
@@ -175,7 +201,7 @@ $('open').onchange = async ({ target }) => {
   const reader = new Engine();
   try {
     const Chosen = await Promise.all(chosen.map(async (f) => ({ Name: f.name, Data: base64(await f.arrayBuffer()) })));
-    const { Name, Source, Files, Seed, Changes, Version, Digest } = await reader.ask({ ...typed(), ...!session.draft && refused, Verb: 'open', Chosen });
+    const { Name, Source, Files, Seed, Changes, Version, Digest } = await reader.ask({ ...ownerOf(chosen), Verb: 'open', Chosen });
     const state = { Name, Source, Files, Seed, Changes, other: null };
     refused = state;
     await reopen('file', { state, version: Version, digest: Digest });
@@ -193,7 +219,10 @@ function acceptFile(how) {
   leaveTour();
 }
 
-session.shown.push(acceptFile, revealRun, forgetChoice, forgetOverview, showSystem, showUsableControls, showConditions, showQuorums, showRuns, showOverview, redrawPictures, showDivergence, showTourChange, showOfferedSettings, showScenario);
+// acceptEdit lets Back return to the run before an edit of the text.
+function acceptEdit(how) { if (how.isEdit) keepInHistory(); }
+
+session.shown.push(acceptFile, acceptEdit, revealRun, forgetChoice, forgetOverview, showSystem, showUsableControls, showConditions, showQuorums, showRuns, showOverview, redrawPictures, showDivergence, showTourChange, showOfferedSettings, showScenario);
 player.moved.push(showNodes, showTourMove);
 addEventListener('hashchange', openLink);
 await openLink();

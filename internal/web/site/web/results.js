@@ -1,6 +1,7 @@
 // Results: the report of a run, and what differs between two.
 
 import { $, element } from './dom.js';
+import { player } from './player.js';
 import { change, session, settled } from './session.js';
 import { valueOf } from './settings.js';
 import { starterOf } from './starters.js';
@@ -48,6 +49,13 @@ function compared() {
 
 // headline covers every run that is shown.
 export function headline() {
+  const missing = session.runs[1]?.Unmatched.Actions; // only a link can have any
+  if (!missing) return outcomes();
+  const times = missing.map((at) => player.stages[0].clock(at)).join(', ');
+  return `These runs are not comparable: ${session.state.other} has no node for the action at ${times}. ${outcomes()}`;
+}
+
+function outcomes() {
   const [first, second] = session.runs.map((run) => run.Headline);
   if (second === undefined) return first;
   if (first === second) return first && `In both runs: ${first}`;

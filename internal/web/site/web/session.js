@@ -1,6 +1,7 @@
 // The session: a scenario with a seed, and its run. It changes only when a run has come, so what is on the screen is always one.
 
 import { $, complainAt, notify, quiet, span, verbatim } from './dom.js';
+import { openText } from './editor.js';
 import { Engine, Refusal, Stopped } from './engine.js';
 import { overridesOf, starterOf } from './starters.js';
 
@@ -13,8 +14,10 @@ const withoutPosition = (message) => message.replace(/\n .*/g, '').replace(/^.*?
 export const session = {
   state: null, // Name, Source, Files, Seed, Changes (a hunt's, or null), and other: the setting or the protocol of a second run
   // The state may also have byRole, for a comparison of protocols, and ownTiming, which the network switch has replaced.
+  // grown has the numbers of servers before and after the field N has added some.
   runs: [],
   divergence: null, // where two runs first differ
+  usedText: '', // the text from which the runs were made, before any overrides
   past: [], // what Undo goes back to
   now: 0,
   violation: '', // the current tour's words for a failed check
@@ -46,7 +49,8 @@ export function change(changes, how = {}) {
 }
 
 async function make({ changes, how }) {
-  const state = { ...session.state, ...'Source' in changes && { ownTiming: undefined }, ...changes }, mine = ++turn;
+  const state = { ...session.state, ...'Source' in changes && { ownTiming: undefined, grown: undefined }, ...changes }, mine = ++turn;
+  const usedText = state.Source;
   document.body.dataset.busy = '';
   quiet();
   try {
@@ -62,12 +66,13 @@ async function make({ changes, how }) {
     if (state.other === session.state?.other && how.back === undefined && how.origin === undefined) state.other = followed(state.other, runs[0].Reading);
     const Cast = state.byRole && !canDiverge ? runs[0].Cast : undefined;
     if (state.other) runs.push(await ask(1, { Cast, Set: overridesOf(state.other, runs[0].Reading), At: how.stays ? how.At : runs[0].Moment.At }));
+    refuseUnequal(state, runs, how);
     divergence = state.other && (divergence || await diverge());
     clearTimeout(timer);
     coming = null;
     if (how.back !== undefined) session.past.splice(how.back);
     else if (session.state && !how.stays) session.past.push({ state: session.state, At: Math.round(session.now) });
-    Object.assign(session, { state, runs, divergence });
+    Object.assign(session, { state, runs, divergence, usedText });
     quiet();
     for (const show of session.shown) await show(how);
     return true;
@@ -77,6 +82,16 @@ async function make({ changes, how }) {
   } finally {
     if (mine === turn) { clearTimeout(timer); coming = null; delete document.body.dataset.busy; }
   }
+}
+
+// refuseUnequal throws if a change gives only the first of two protocols an action. A link may have such actions, and still opens.
+function refuseUnequal(state, runs, how) {
+  if (how.origin !== undefined || how.back !== undefined) return;
+  const missing = (pair) => pair[1]?.Unmatched.Actions ?? [];
+  const before = state.other === session.state?.other ? missing(session.runs) : [];
+  if (missing(runs).length <= before.length) return;
+  const at = missing(runs).find((time) => !before.includes(time)) ?? missing(runs)[0];
+  throw new Refusal(`The action at ${span(at)} needs a node that has no counterpart in ${state.other}, so only one run would get it. Compare without that action.`);
 }
 
 // followed is a comparison after a change: with the same fault wherever that stands now, and none if the fault is gone.
@@ -129,7 +144,7 @@ function edit(state, line) {
   const lines = state.Source.split(/\r?\n/), upTo = (n) => lines.slice(0, n).reduce((sum, l) => sum + l.length + 1, 0);
   session.draft = state;
   $('source-box').open = true;
-  $('source').value = state.Source;
+  openText(state.Source);
   $('source').focus();
   $('source').setSelectionRange(upTo(Math.max(line - 1, 0)), Math.max(upTo(line) - 1, 0));
 }

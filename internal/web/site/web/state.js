@@ -74,7 +74,7 @@ function showRequests(scene) {
   $('requests').replaceChildren(...sent.map((r) => {
     const over = r.Result && r.End <= now;
     const route = over && r.Via ? `, answered by ${r.Via}` : '';
-    return element('li', {}, `${r.Name}, sent to n${r.To}${route}: `, element('b', over && !r.OK ? { class: 'bad' } : {}, over ? r.Result : 'pending'));
+    return element('li', {}, `${r.Name}, sent to n${r.To}${route}: `, element('b', over && !r.OK ? { class: 'bad' } : {}, over ? r.Result : `pending at ${player.stages[0].clock(now)}`));
   }));
 }
 

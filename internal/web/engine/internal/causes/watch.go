@@ -30,6 +30,7 @@ type Watch struct {
 
 	returns
 	lastSender sim.NodeID
+	handled    any                 // the message of the current handler; nil if a timer has started it
 	indexes    map[operationID]int // in the history
 	responses  []response          // by operation
 	stamps     map[written]stampRange
@@ -45,7 +46,17 @@ type response struct {
 	server sim.NodeID
 	role   string
 
-	hasEnded bool // also if the client has given up
+	hasEnded bool   // also if the client has given up
+	answer   string // see LastAnswer
+}
+
+// LastAnswer returns the status of the reply that made a client give up an operation of the history, such as "uncertain". It returns
+// "" if the operation succeeded, or if a timer ended it.
+func (w *Watch) LastAnswer(operation int) string {
+	if operation >= len(w.responses) {
+		return ""
+	}
+	return w.responses[operation].answer
 }
 
 // HasEnded reports whether the client of an operation of the history is done with it.
@@ -84,9 +95,9 @@ func Attach(p *scenario.Plan) *Watch {
 // Log returns the record of the run's roles and faults.
 func (w *Watch) Log() *runlog.Log { return w.log }
 
-// Wants selects messages, the notes of clients, changes of role and faults.
+// Wants selects messages, timeouts, the notes of clients, changes of role and faults.
 func (*Watch) Wants(k sim.Kind) bool {
-	return k == sim.Send || k == sim.Deliver || k == sim.Drop || k == sim.Note || k == sim.BadgeSet || k == sim.Custom
+	return k == sim.Send || k == sim.Deliver || k == sim.Drop || k == sim.Timeout || k == sim.Note || k == sim.BadgeSet || k == sim.Custom
 }
 
 // Observe records one event.
@@ -97,8 +108,11 @@ func (w *Watch) Observe(e *sim.Event) {
 		w.recordDelay(e)
 	case e.Kind == sim.Deliver:
 		w.lastSender = e.From
+		w.handled = e.Value
 		w.delivered = delivery{e.Node, e.Time}
 		w.recordDelay(e)
+	case e.Kind == sim.Timeout:
+		w.handled = nil
 	case e.Kind == sim.Drop:
 		w.recordDelay(e)
 	case e.Kind == sim.Note:
@@ -146,6 +160,9 @@ func (w *Watch) recordOperation(e *sim.Event) {
 		}
 		if ok {
 			w.responses[i].hasEnded = true
+		}
+		if reply, isReply := w.handled.(kv.Reply); ok && isReply && reply.Status != kv.OK {
+			w.responses[i].answer = reply.Status.String()
 		}
 		delete(w.indexes, id)
 	}

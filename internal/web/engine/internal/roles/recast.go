@@ -12,32 +12,44 @@ import (
 	"lightcone/sim"
 )
 
+// Unmatched lists the parts of a cast for which another protocol has no counterpart.
+type Unmatched struct {
+	Nodes   []int      // such as a view service
+	Actions []sim.Time // the times of the actions that the second run lacks, wholly or in part
+}
+
 // Recast returns the overrides that aim the actions of a cast at another protocol. plan returns the run of that protocol with
 // some overrides.
 //
 // Its leader at the time of an action depends on the earlier actions, so each action takes one run up to its time.
-func (c *Cast) Recast(plan func(overrides []string) (*scenario.Plan, error)) ([]string, error) {
+func (c *Cast) Recast(plan func(overrides []string) (*scenario.Plan, error)) ([]string, Unmatched, error) {
 	overrides := make([][]string, len(c.Actions))
 	for i, a := range c.Actions {
 		overrides[i] = a.removal()
 	}
-	var pairs *pairing
+	p, err := plan(slices.Concat(overrides...))
+	if err != nil {
+		return nil, Unmatched{}, err
+	}
+	pairs := pairInOrder(c.Nodes, nodesOf(p))
+	unmatched := Unmatched{Nodes: pairs.unpaired(slices.Concat(c.Nodes.Replicas, c.Nodes.Helpers, c.Nodes.Clients))}
 	for i, a := range c.Actions {
-		p, err := plan(slices.Concat(overrides...))
-		if err != nil {
-			return nil, err
-		}
-		if pairs == nil {
-			pairs = pairInOrder(c.Nodes, nodesOf(p))
+		if i > 0 {
+			if p, err = plan(slices.Concat(overrides...)); err != nil {
+				return nil, Unmatched{}, err
+			}
 		}
 		leader, err := leaderBefore(p, a.At)
 		if err != nil {
-			return nil, err
+			return nil, Unmatched{}, err
 		}
 		pairs.pair(a.Leader, leader, a.At)
 		overrides[i] = pairs.translate(a)
+		if slices.Equal(overrides[i], a.removal()) || slices.ContainsFunc(a.Targets, pairs.sparesANode) {
+			unmatched.Actions = append(unmatched.Actions, a.At)
+		}
 	}
-	return slices.Concat(overrides...), nil
+	return slices.Concat(overrides...), unmatched, nil
 }
 
 func (a Action) removal() []string { return []string{a.Path + "=null"} }
@@ -88,6 +100,23 @@ func (p *pairing) pair(leader, otherLeader int, now sim.Time) {
 			return
 		}
 	}
+}
+
+// unpaired returns those of some nodes that have no partner.
+func (p *pairing) unpaired(nodes []int) (alone []int) {
+	for _, id := range nodes {
+		if _, ok := p.partner[id]; !ok {
+			alone = append(alone, id)
+		}
+	}
+	return alone
+}
+
+// sparesANode reports whether a target hits fewer nodes in the second run. The sides of a partition or a link only say who cannot
+// reach whom, so they may be smaller.
+func (p *pairing) sparesANode(target Target) bool {
+	isSide := slices.Contains([]string{"from", "to", "peers"}, target.Key)
+	return !isSide && p.unpaired(target.Nodes) != nil
 }
 
 // translate returns the overrides for one action. It removes an action on a node without a partner, such as a view service.
