@@ -40,7 +40,7 @@ user_pref("datareporting.healthreport.uploadEnabled", false);
 user_pref("dom.push.connection.enabled", false);
 user_pref("extensions.update.enabled", false);
 user_pref("media.gmp-manager.updateEnabled", false);
-user_pref("widget.gtk.overlay-scrollbars.enabled", true);
+user_pref("ui.useOverlayScrollbars", 1); // as on a phone, and as in headless Chromium, scroll bars take no room
 `
 
 type firefox struct {

@@ -49,7 +49,7 @@ func (s served) typedText(t *testing.T) {
 		{"seed", func() { r.enter("#seed", "7") }},
 		{"crash", func() { r.act("crash", 1) }},
 		{"undo", func() { r.act("undo") }},
-		{"link", func() { r.visit("#watch=lamport&seed=7") }},
+		{"link", func() { r.visit("#watch=quorum&seed=7") }},
 		{"file", func() {
 			r.choose("good.yaml", "# lightcone run good.yaml --seed 7\nprotocol: raft\nnodes: 3\nduration: 1s\n")
 		}},

@@ -56,7 +56,8 @@ func (s served) vectorsAcrossRestarts(t *testing.T) {
 	for seed := range uint64(10) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		nodes := 2 + random.IntN(4)
-		fragment := fmt.Sprintf("#protocol=vector&seed=%d&set=nodes=%d&set=duration=300ms", seed, nodes)
+		start := []string{"protocol", "watch"}[seed%2] // the second records no writes
+		fragment := fmt.Sprintf("#%s=vector&seed=%d&set=nodes=%d&set=duration=300ms", start, seed, nodes)
 		for restart := range 1 + random.IntN(3) {
 			at := 40 + 70*restart + random.IntN(30)
 			fragment += fmt.Sprintf("&set=faults[]={kind: crash, node: %d, at: %dms, for: %dms}", random.IntN(nodes), at, 1+random.IntN(30))
@@ -179,16 +180,9 @@ func (s served) clickOnEvent(t *testing.T) {
 
 func (s served) stepsBack(t *testing.T) {
 	r := s.openStill(t, "#tour=failure-models&step=1")
-	r.resize(1366, 768)
-	r.screenshot("before-steps-back")
-	var seen []string
-	for i := range 6 {
+	for _, want := range []string{"n3's timer", "n2's timer", "n1's timer", "n3 receives", "n2 receives", "n1 receives"} {
 		r.press("#back")
-		r.screenshot(fmt.Sprint("step-back-", i))
-		t.Log(r.text("clock"), r.text("event"), r.onScreen("#event"))
-		ring := ask[string](r.tab, `String(frames[0].lightcone.point(`+stage+`.sel))`)
-		require.NotContains(t, seen, ring, "the selection has not moved")
-		seen = append(seen, ring)
+		r.sees("event", "^"+want)
 	}
 }
 

@@ -50,6 +50,17 @@ class Stage extends Viewer {
 
   edge(by) { return lastAtOrBefore(this.r.time, this.now) + (by > 0 ? 1 : 0); }
 
+  // nextStop returns the event that the page's step buttons reach, or NONE. They pass the notes and the changes of role of a handler,
+  // since those have its place and its time, and a step to them would move nothing.
+  nextStop(by) {
+    const { r, scene } = this;
+    const isOnHandler = (i) => [NOTE, BADGE].includes(r.kind[i]) && scene.handler[i] !== NONE && this.shown[scene.handler[i]] && !isGiven(r, i);
+    for (let i = this.sel === NONE ? this.edge(by) : this.sel + by; i >= 0 && i < r.n; i += by) {
+      if (this.shown[i] && isStop(this, i) && !isOnHandler(i)) return i;
+    }
+    return NONE;
+  }
+
   select(i, how) {
     super.select(i, how);
     if (this.sel !== NONE) this.host.pointed(this, this.r.time[this.sel]);

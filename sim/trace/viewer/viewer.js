@@ -235,7 +235,9 @@ class Viewer {
   // light computes the cone of the selected event.
   light() {
     const { r, scene, sel } = this;
-    this.cls = sel === NONE ? null : cone(r, scene, sel, this.information || r.given);
+    // Timestamps know only what a restart has kept. A trace without the writes cannot show that, and by default a clock survives.
+    const followsDisk = r.given && r.head.level === 'full';
+    this.cls = sel === NONE ? null : cone(r, scene, sel, this.information || followsDisk);
     this.coneSpans = this.cls ? coneSpans(this) : [];
   }
 

@@ -161,14 +161,13 @@ function zoom(factor) { stages[0].zoom(factor, stages[0].presentPlace()); }
 // step goes to the next event. Beside the stretch there are only faults and changes of role, so the run is recorded on first.
 async function step(by) {
   if (destination !== null) play(false);
-  const [stage] = stages, { r, sel } = stage, next = r.time[sel < 0 ? stage.edge(by) : sel + by];
+  const [stage] = stages, { r, sel } = stage, next = r.time[stage.nextStop(by)];
   if (next === undefined ? (by > 0 ? r.head.leftAfter : r.head.from) > 0 : beyond(r, next)) {
     if ('busy' in document.body.dataset || !await change({}, { At: session.now, stays: true })) return;
     stage.select(by > 0 ? stage.r.id.lastIndexOf(r.id[sel]) : stage.r.id.indexOf(r.id[sel]));
   }
-  const before = stage.sel;
-  stage.step(by);
-  if (stage.sel === before) seek(session.now + by); // the end of what is recorded
+  const stop = stage.nextStop(by);
+  if (stop >= 0) stage.select(stop); else seek(session.now + by); // the end of what is recorded
 }
 
 $('play').onclick = () => play(!playing);
