@@ -104,10 +104,11 @@ function followed(other, { Faults }) {
 
 // watcher follows the progress of a run, and offers ways out of a long one.
 function watcher(state, how) {
-  let last;
+  let last, began, lacksEstimate = false;
   clearTimeout(timer);
   const slow = () => {
-    const seconds = PATIENCE / 1000 * last.until / last.now, Only = Number((last.now / 3).toPrecision(1));
+    lacksEstimate = !last.now;
+    const seconds = (performance.now() - began) / 1000 * last.until / last.now, Only = Number((last.now / 3).toPrecision(1));
     const length = seconds > 7200 ? `${Math.round(seconds / 3600)} hours` : seconds > 90 ? `${Math.round(seconds / 60)} minutes` : `${Math.ceil(seconds)} seconds`;
     const ways = { Stop() {
       engines.forEach((e) => e.stop());
@@ -118,8 +119,9 @@ function watcher(state, how) {
     notify(`This run ${seconds > 0 && seconds < Infinity ? 'will take about ' + length : 'takes long'} here; the command is several times as fast. It continues unless you stop it.`, ways);
   };
   return (progress) => {
-    if (!last) { clearTimeout(timer); timer = setTimeout(slow, PATIENCE); }
+    if (!last) { clearTimeout(timer); timer = setTimeout(slow, PATIENCE); began = performance.now(); }
     last = progress;
+    if (lacksEstimate && last.now) slow(); // in a slow browser, the first progress comes after the notice
   };
 }
 
