@@ -84,7 +84,6 @@ func (s served) lostClock(t *testing.T) {
 	r.act("crash", 1).act("crash", 1)
 	require.Zero(t, mismatches(r.dots()))
 	r.sameAsTheCommand()
-	r.clickEvent("d").screenshot("restarted-vector")
 
 	const restart = "&set=duration=300ms&set=faults=[{kind: crash, node: 1, at: 150ms, for: 10ms}]"
 	for _, protocol := range []string{"lamport", "hlc"} {
