@@ -13,7 +13,7 @@ import (
 type ScenarioParams struct {
 	Interval   time.Duration `yaml:"interval" jsonschema_description:"mean time between a node's actions, each of which is a send or a local event"`
 	LocalShare float64       `yaml:"local-share" jsonschema:"minimum=0,maximum=1,description=probability that a node performs a local event instead of sending a message"`
-	Durable    bool          `yaml:"durable" jsonschema:"description=persist each event's timestamp before sending it, so that the timestamp survives a crash; on by default for the built-in clocks if a node can restart or the scenario has a disk"`
+	Durable    bool          `yaml:"durable" jsonschema_description:"persist each event's timestamp before sending it, so that the timestamp survives a crash; on by default for the built-in clocks if a node can restart or the scenario has a disk"`
 
 	// Only scenarios set these. They are pointers so that ScenarioParams stays comparable.
 	Execution *given.Diagram `yaml:"execution" jsonschema_description:"named events and the messages between them, which replace the random traffic"`
