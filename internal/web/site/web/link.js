@@ -12,11 +12,18 @@ async function pack(text) {
   return base64(packed).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
 }
 
-function unpack(text) {
+async function unpack(text) {
   const bytes = Uint8Array.from(atob(text.replaceAll('-', '+').replaceAll('_', '/')), (c) => c.charCodeAt(0));
+  // With a Response, Firefox would log an error for a link that is cut short.
+  const reader = new Blob([bytes]).stream().pipeThrough(new DecompressionStream('deflate')).getReader();
+  const parts = [];
   let size = 0;
-  const bounded = new TransformStream({ transform(part, on) { if ((size += part.length) > MOST) on.error(); else on.enqueue(part); } });
-  return new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream('deflate')).pipeThrough(bounded)).text();
+  for (let part = await reader.read(); !part.done; part = await reader.read()) {
+    size += part.value.length;
+    if (size > MOST) throw new Error('too large');
+    parts.push(part.value);
+  }
+  return new Blob(parts).text();
 }
 
 export async function fragmentOf(state, digest, now) {
