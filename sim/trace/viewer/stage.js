@@ -50,16 +50,27 @@ class Stage extends Viewer {
 
   edge(by) { return lastAtOrBefore(this.r.time, this.now) + (by > 0 ? 1 : 0); }
 
+  // nextStop returns the event that the page's step buttons reach, or NONE. They pass the notes and the changes of role of a handler,
+  // since those have its place and its time, and a step to them would move nothing.
+  nextStop(by) {
+    const { r, scene } = this;
+    const isOnHandler = (i) => [NOTE, BADGE].includes(r.kind[i]) && scene.handler[i] !== NONE && this.shown[scene.handler[i]] && !isGiven(r, i);
+    for (let i = this.sel === NONE ? this.edge(by) : this.sel + by; i >= 0 && i < r.n; i += by) {
+      if (this.shown[i] && isStop(this, i) && !isOnHandler(i)) return i;
+    }
+    return NONE;
+  }
+
   select(i, how) {
     super.select(i, how);
     if (this.sel !== NONE) this.host.pointed(this, this.r.time[this.sel]);
   }
 
   click(x, y) {
-    if (super.click(x, y)) return;
+    if (super.click(x, y) || this.sel !== NONE) return; // a click on an event selects only that event
     const nodes = nodesAt(this, y), [from, to] = this.times(), grain = Math.max(1, niceStep((to - from) / 500));
-    const time = this.sel !== NONE || x < this.gutter ? this.now : Math.round(tickTime(this, uAt(this, x)) / grain) * grain;
-    this.host.pointed(this, time, nodes.length > 1 && nodes.includes(this.r.node[this.sel]) ? this.r.node[this.sel] : nodes[0]);
+    const time = x < this.gutter ? this.now : Math.round(tickTime(this, uAt(this, x)) / grain) * grain;
+    this.host.pointed(this, time, nodes[0]);
   }
 
   paintCursor() {
