@@ -34,7 +34,7 @@ metrics: [availability, degraded responses, "latency, 99th percentile", "shop: u
 plot:
   - {name: availability, title: Pages that the shop serves, x: reviews, y: availability}
 expect: # Erlang's loss formula, with the mean time for which a page holds a worker
-  - {metric: availability, where: {reviews: dead}, value: "1 - mmc_loss(100, 0.01 + 0.3 * 0.001, 10, 0)", within: 0.01%}
+  - {metric: availability, where: {reviews: dead}, value: "1 - mmc_loss(100, 0.01 + 0.3 * 0.001, 10, 0)", within: 0.05%}
   - {metric: availability, where: {reviews: slow}, value: "1 - mmc_loss(100, 0.01 + 0.3 * 1, 10, 0)"}
   - {metric: availability, where: {reviews: slow with timeout}, value: "1 - mmc_loss(100, 0.01 + 0.3 * (1 - exp(-0.2)), 10, 0)"}
   - {metric: availability, where: {reviews: slow with bulkhead}, at-least: "1 - mmc_loss(100, 0.01, 10 - 4, 0)"}

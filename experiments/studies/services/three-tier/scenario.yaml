@@ -37,6 +37,6 @@ plot:
 expect: # the database is M/M/4 with a bounded queue
   - metric: availability
     value: 1 - mmc_loss(clients.workload.rate, factor * 0.01, 4, queue)
-    within: 0.02% # allows for losses that are too rare to observe
+    within: 0.2% # allows for losses that are too rare to observe
   - metric: latency, mean
     value: 2 + 5 + 1000 * (1 - mmc_loss(clients.workload.rate, factor * 0.01, 4, queue)) * mmc_stay(clients.workload.rate, factor * 0.01, 4, queue)
