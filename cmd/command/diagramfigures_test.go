@@ -35,7 +35,7 @@ func TestAvailabilityWithoutRepairIsTheMissionAverage(t *testing.T) {
 	args := []string{"parallel(2 * d(mttf=25000h))", "--mission", "1y", "--vary", "count=1,2,3", "--goal", "availability>95%"}
 	code, out := runDiagram(t, args...)
 	require.Equal(t, exitPass, code)
-	out.has(`is count=2: availability by time is #`, 1-mean)
+	out.has(`At count=2, availability by time is #`, 1-mean)
 
 	j := runDiagramJSON(t, append(args, "--out", "res")...)
 	j.has(t, map[string]float64{"availability": 1 - atEnd})

@@ -517,25 +517,25 @@ func TestRelationsOfVariedDiagrams(t *testing.T) {
 					enough = n
 				}
 			}
-			out.has(fmt.Sprintf("meets %s is count=%d:", goal, enough))
+			out.has(fmt.Sprintf("%s is met (?:at|from) count=%d[: ]", goal, enough))
 		}
 	}
 
 	long.Only(t, "solves many diagrams")
 	_, out := runDiagram(t, "parallel(2 * "+node+")", "--vary", "count=1,2,3", "--goal", "availability>99.99%", "--crews", "1")
-	out.has("is count=3:")
+	out.has("is met at count=3:")
 	for n := 1; n <= 3; n++ {
 		down, _ := parallel(n, 1000, 10).withCrews(1)
 		row(out, n, down)
 	}
 	_, out = runDiagram(t, "parallel(2 * "+node+")", "--vary", "n.mttr=5h,10h", "--goal", "mean_down_time<6h", "--crews", "1")
-	out.has("is n.mttr=5h: mean_down_time is #", 5)
+	out.has("is met at n.mttr=5h: mean_down_time is #", 5)
 	for _, mttr := range []float64{5, 10} {
 		down, _ := parallel(2, 1000, mttr).withCrews(1)
 		row(out, fmt.Sprint(mttr, "h"), down)
 	}
 	_, out = runDiagram(t, "majority(3 * "+node+")", "--vary", "count=3,4,5", "--goal", "nines>=4")
-	out.has("is count=5:")
+	out.has("is met at count=5:")
 	for n := 3; n <= 5; n++ {
 		row(out, n, groupsCase(1, n/2+1, n, 1000, 10, 0).oracle.down(steadyState))
 	}

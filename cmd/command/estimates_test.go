@@ -136,7 +136,7 @@ func TestSystemWithoutRepairHasNoYearlyDowntime(t *testing.T) {
 	const line = "availability kofn(2,3*module(mttf=999.5h)) --mission 1h"
 	exits(t, exitUndecided, line+" --goal downtime_per_year<1h")
 	// Two of three fail by t with a probability of about 3 (t/MTTF)², whose integral over an hour is 3.6 ms.
-	require.Regexp(t, `downtime in the mission +weakest component\n +3 +\S+ % +3.6 ms\n`, exits(t, exitPass, line+" --vary count=3,4"))
+	require.Regexp(t, `downtime in the mission +weakest component\n +3 +\S+ % +\S+ % +3.6 ms\n`, exits(t, exitPass, line+" --vary count=3,4"))
 }
 
 func TestDiagramFromAPipe(t *testing.T) {

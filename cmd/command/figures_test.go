@@ -2,7 +2,6 @@ package command
 
 import (
 	"encoding/json"
-	"fmt"
 	"math"
 	"path/filepath"
 	"slices"
@@ -13,6 +12,7 @@ import (
 
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/analysis/limit"
 	"lightcone/internal/testkit/long"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/raft"
@@ -180,21 +180,17 @@ func TestStressIsUndecidedWithoutAnAnswer(t *testing.T) {
 }
 
 func TestGoalSolvesForTheLimit(t *testing.T) {
-	limitOf := func(diagram, factor, goal string) float64 {
-		_, out, errs := lightcone(t, "availability", diagram, "--vary", factor, "--goal", goal)
-		key, _, _ := strings.Cut(factor, "=")
-		_, rest, found := strings.Cut(out, " is "+key+"=")
-		require.True(t, found, out+errs)
-		var limit float64
-		_, err := fmt.Sscanf(strings.TrimSuffix(rest[:strings.Index(rest, ":")], "h"), "%g", &limit)
-		require.NoError(t, err)
-		return limit
+	windowOf := func(diagram, factor, goal string) limit.Window {
+		_, out, errs := lightcone(t, "availability", diagram, "--vary", factor, "--goal", goal, "--json")
+		var study struct{ Search limit.Result }
+		require.NoError(t, json.Unmarshal([]byte(out), &study), errs)
+		return study.Search.Series[0].Windows[0]
 	}
-	require.InDelta(t, math.Pow(0.95, 1./5), limitOf("series(5 * c=0.99)", "c=0.98..0.999", "availability>=95%"), 2e-5)
-	require.InEpsilon(t, 1000/0.999-1000, limitOf("db(mttf=1000h, mttr=2h)", "db.mttr=1min..24h", "availability>=99.9%"), 0.001)
-	require.Equal(t, 5.0, limitOf("parallel(2 * 90%)", "count=1..20", "availability>=99.995%"))
+	require.InDelta(t, math.Pow(0.95, 1./5), windowOf("series(5 * c=0.99)", "c=0.98..0.999", "availability>=95%").From, 2e-5)
+	require.InEpsilon(t, 60*(1000/0.999-1000), windowOf("db(mttf=1000h, mttr=2h)", "db.mttr=1min..24h", "availability>=99.9%").To, 0.001)
+	require.Equal(t, 5.0, windowOf("parallel(2 * 90%)", "count=1..20", "availability>=99.995%").From)
 	// A majority of three at 99 % has 99.97 %, and one of four has 99.94 %.
-	require.Equal(t, 3.0, limitOf("majority(3 * 99%)", "count=1..7", "availability>=99.95%"))
+	require.Equal(t, 3.0, windowOf("majority(3 * 99%)", "count=1..7", "availability>=99.95%").From)
 }
 
 // undeclaredRaft is Raft as a user's store with only the required fields.

@@ -79,10 +79,10 @@ func TestGoalsOfSweeps(t *testing.T) {
 		{"one seed is an anecdote", "sweep raft --duration 2s --seeds 1 --goal latency_mean<1s", exitUndecided, "is undecided"},
 		{"no event", "sweep raft --duration 2s --seeds 6 --goal operations_failed<=0", exitPass, "is met"},
 		{"at a site", "sweep raft --sites east=2,west=1 --rtt 40ms --duration 3s --seeds 6 --vary rtt=80ms,10ms --goal west.write_latency_p50<60ms",
-			exitPass, "is rtt=10ms"},
+			exitPass, "is met at rtt=10ms"},
 		{"by operations", "sweep raft --duration 3s --seeds 6 --goal availability>90%", exitPass, "availability_by_operations>90% is met"},
 		{"by time", "compare raft primary-backup --crash leader --duration 6s --seeds 6 --goal availability>80%",
-			exitPass, "availability_by_time>80% is protocol=raft"},
+			exitPass, "availability_by_time>80% is met at protocol=raft"},
 		{"faults that never came", "sweep raft --duration 2s --seeds 6 --goal availability>99.99% " +
 			`--set faults=[{"kind":"crash","up":"exponential(mean=1000h)","down":"1h"}]`, exitPass, "is 99.9997"},
 		{"violation", "sweep contention --seeds 6 --vary params.bug=no-check,null --goal calls<1e6",

@@ -130,7 +130,7 @@ func TestOnlyAGoalLetsAFurtherCaseDecideTheExitCode(t *testing.T) {
 		require.Equal(t, want, code, out+errs)
 	}
 	out := outputOf(t, "stress raft --seeds 2 --sites a=2,b=2,c=2 --sites a=3,b=3,c=3 --rtt 2ms --crash a --crash n5 --goal survives=given")
-	require.Contains(t, out, "meets survives=given is a=3,b=3,c=3")
+	require.Contains(t, out, "survives=given is met at a=3,b=3,c=3")
 }
 
 func TestCommandOfAFurtherCaseRepeatsItsRun(t *testing.T) {

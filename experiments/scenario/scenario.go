@@ -59,7 +59,7 @@ type Scenario struct {
 	Baseline grid.LevelSet      `yaml:"baseline" jsonschema_description:"the setting with which a sweep compares the others, such as {policy: none}; runs are paired by seed"`
 	Plot     []grid.PlotSpec    `yaml:"plot" jsonschema_description:"plots that a sweep draws"`
 	Expect   []grid.Expect      `yaml:"expect" jsonschema_description:"expected values of metrics, which a sweep checks"`
-	Goals    []string           `yaml:"goals" jsonschema:"minItems=1,uniqueItems=true" jsonschema_description:"bounds on metrics, such as availability_by_time>99.99% or rto<30s, or survives=site for stress; sweep and stress name the first point that meets all of them"`
+	Goals    []string           `yaml:"goals" jsonschema:"minItems=1,uniqueItems=true" jsonschema_description:"bounds on metrics, such as availability_by_time>99.99% or rto<30s, or survives=site for stress; sweep and stress name the points that meet all of them"`
 	Full     document.Overrides `yaml:"full" jsonschema_description:"overrides that --full applies to a sweep: {seeds: 10000, duration: 1h}"`
 
 	Swarm grid.Vary `yaml:"swarm" jsonschema_description:"settings that a hunt samples for each run, in the syntax of 'vary', with the simplest value first. This turns on --swarm, and replaces the default ranges for the same keys. A single run ignores this section"`

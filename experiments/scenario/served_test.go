@@ -205,7 +205,7 @@ func TestAvailabilitySectionIsChecked(t *testing.T) {
 	const head = "protocol: idle\nnodes: 3\nduration: 1m\n"
 	for _, c := range []struct{ yaml, path, got, want string }{
 		{head + "availability: {}", "$.availability.works", "nothing with idle, which has no service to measure", "a diagram over the nodes"},
-		{head + "availability: {works: \"kofn(2, n0, n1, n3)\"}", "$.availability.works", `"n3"`, "the name of a defined component"},
+		{head + "availability: {works: \"kofn(2, n0, n1, n3)\"}", "$.availability.works", `"n3"`, "one of the nodes n0 to n2"},
 		{head + "availability: {works: \"kofn(4, n0, n1, n2)\"}", "$.availability.works", "4", ""},
 		{head + "availability: {works: \"parallel(n0, 0.99)\"}", "$.availability.works", "not a node", "a diagram over the nodes"},
 		{head + "availability: {works: \"\"}", "$.availability.works", "", ""},
