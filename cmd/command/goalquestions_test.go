@@ -139,7 +139,7 @@ func withReorderedSites(r *rand.Rand) (first, second []string) {
 
 func withAnotherProtocol(r *rand.Rand) (first, second []string) {
 	store := oneOf(r, "raft", "etcd", "cockroachdb", "chain-replication")
-	goal := oneOf(r, "availability>99%", "availability>99.9%", "availability>50%", "error_rate<0.3%", "rto<20s", "rto<10ms",
+	goal := oneOf(r, "availability>99%", "availability>99.9%", "availability>50%", "error_rate<1%", "rto<20s", "rto<10ms",
 		"latency_p50<50ms", "latency_p99<100ms", "latency_mean<8ms", "lost_writes<=0")
 	rest := []string{"--crash", "leader", "--goal", goal, "--seeds", "5"}
 	if r.IntN(3) == 0 {

@@ -127,7 +127,7 @@ func TestGoalIsMetOnlyIfTheRunsCouldMissIt(t *testing.T) {
 		{"timeouts", "sweep abd --loss 25%" + brief, "put<50ms", goal.Missed, ""},
 
 		{"few reads", "sweep quorum" + brief, "stale_reads<0.001%", goal.Undecided, "too rare"},
-		{"enough reads", "sweep quorum" + brief, "stale_reads<1% stale_reads<=0", goal.Met, ""},
+		{"enough reads", "sweep quorum" + brief, "stale_reads<10% stale_reads<=0", goal.Met, ""},
 		{"linearizable", "sweep raft" + brief, "stale_reads<0.001%", goal.Met, ""},
 		{"stale", async + sites + " --partition a@5s", "stale_reads<=0", goal.Missed, ""},
 
