@@ -44,12 +44,14 @@ func (w *Swept) figures() (drawn []illustration, missing []string) {
 		}
 	}
 	plots := w.Sweep.Scenario.Plot
-	goalPlots := w.goalPlots()
+	var goalPlots []grid.PlotSpec
 	if w.found != nil {
 		add(limitFigureName, w.limitFigure)
-		goalPlots = nil
-	} else if len(plots) == 0 && len(own) == 0 {
-		plots = grid.PlotsFor(w.Table, w.Expectations, w.names(w.leading()))
+	} else {
+		goalPlots = w.goalPlots()
+		if len(plots) == 0 && len(own) == 0 {
+			plots = grid.PlotsFor(w.Table, w.Expectations, w.names(w.leading()))
+		}
 	}
 	for _, p := range goalPlots {
 		add(p.FileName(), func() (*figure.Figure, error) { return w.goalFigure(p) })

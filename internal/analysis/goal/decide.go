@@ -104,7 +104,7 @@ func Decide(goals []Goal, candidates []Candidate, noun string) Answer {
 	}
 
 	wanted := prose.And(a.Goals)
-	subject := "The" + strings.TrimPrefix(Subject(goals), "the")
+	subject := prose.Capitalized(Subject(goals))
 	facts := chosen.Describe(goals)
 	others := "Undecided"
 	switch {

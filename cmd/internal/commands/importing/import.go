@@ -73,8 +73,7 @@ func (c *command) runImport(stdin io.Reader, names []string, f importFlags, opti
 	if r.comparisons, err = model.Compare(s, f.seed); err != nil {
 		return err
 	}
-	if agreement, _ := infer.Verdict(r.comparisons); agreement == infer.Poor {
-		r.isRefuted = true
+	if r.isRefuted() {
 		c.Code = cli.ExitUndecided
 	}
 	out := c.Out

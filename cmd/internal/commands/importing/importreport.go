@@ -23,7 +23,12 @@ type importReport struct {
 	comparisons []infer.Comparison
 	file, again string
 	verbose     bool
-	isRefuted   bool // by the latencies in the traces
+}
+
+// isRefuted reports whether the latencies in the traces contradict the scenario.
+func (r importReport) isRefuted() bool {
+	agreement, _ := infer.Verdict(r.comparisons)
+	return agreement == infer.Poor
 }
 
 func (r importReport) print(w io.Writer) {
@@ -48,7 +53,7 @@ func (r importReport) print(w io.Writer) {
 			fmt.Fprintln(w, screen.Wrapped(section.label+": "+line))
 		}
 	}
-	if r.isRefuted {
+	if r.isRefuted() {
 		fmt.Fprintln(w, "\n"+screen.Wrapped("The scenario is only a draft: correct it or the flags until it reproduces the traces."))
 	} else if r.file != "-" {
 		fmt.Fprintf(w, "\nnext: %s run %s\n", r.again, cli.PathArgument(r.file))

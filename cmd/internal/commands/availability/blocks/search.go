@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/internal/analysis/goal"
 	"lightcone/internal/analysis/limit"
 	"lightcone/internal/availability"
 )
@@ -70,10 +69,7 @@ func Search(source availability.DiagramText, factors []string, goals []Goal, eva
 	}
 
 	study := Judge(shown, goals)
-	var written []goal.Goal
-	for _, g := range goals {
-		written = append(written, g.Goal)
-	}
+	written := asWritten(goals)
 	answer, found := limit.Decide(written, key, all)
 	chosen := study.Goal.Points[study.Goal.Point]
 	study.Goal.Line = fmt.Sprintf("%s At %s, %s.", answer.Line, chosen.Label, chosen.Describe(written))

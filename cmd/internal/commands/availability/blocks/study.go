@@ -69,16 +69,20 @@ func Judge(points []Point, goals []Goal) *Study {
 			s.Varied = append(s.Varied, v)
 		}
 	}
-	var written []goal.Goal
-	for _, g := range goals {
-		written = append(written, g.Goal)
-	}
 	if len(goals) > 0 {
-		s.Goal = new(goal.Decide(written, judged, "setting"))
+		s.Goal = new(goal.Decide(asWritten(goals), judged, "setting"))
 		s.Chosen = points[s.Goal.Point]
 	}
 	s.Report = s.Chosen.Report
 	return s
+}
+
+// asWritten returns the goals as the user gave them, which is how an answer quotes them.
+func asWritten(goals []Goal) (written []goal.Goal) {
+	for _, g := range goals {
+		written = append(written, g.Goal)
+	}
+	return written
 }
 
 // weakest returns the component that contributes most to the unavailability, or "" if that is unknown or all
