@@ -63,11 +63,11 @@ checks:
     about: the long tier of scenarios, sweeps, hunts and studies
     level: release
     needs: [python3, node]
-    steps: [{test: "./experiments/... ./internal/{input,sweep,hunt,availability,systems,studies,draw,web}/...", tier: long}]
+    steps: [{test: "./experiments/... ./internal/{input,sweep,hunt,availability,deployment,services,realcode,studies,draw,web}/...", tier: long}]
   - name: long/sim
     about: the long tier of the engine, the search and real code
     level: release
-    steps: [{test: "./sim/... $(go list ./internal/... | grep -vE 'internal/(input|sweep|hunt|availability|systems|studies|draw|web)(/|$)')", tier: long}]
+    steps: [{test: "./sim/... $(go list ./internal/... | grep -vE 'internal/(input|sweep|hunt|availability|deployment|services|realcode|studies|draw|web)(/|$)')", tier: long}]
   - name: long/protocols
     about: the long tier of the protocols and the models
     level: release
@@ -88,7 +88,7 @@ checks:
       - sh: go build -o bin/detvet ./cmd/detvet && go vet -vettool=bin/detvet ./sim ./models/... ./protocols/...
           ./sim/{brief,check,explore,measure,property,trace} ./internal/search/{abstract,rerun,shrink,untimed}
           ./internal/input/{amount,notation,sheet} ./internal/availability/{rare,renewal} ./internal/stats/queueing
-          ./internal/analysis/meter ./internal/systems/services/model ./internal/text/spell
+          ./internal/analysis/meter ./internal/services/model ./internal/text/spell
   - name: lint
     about: the linters for Python and JavaScript
     level: release
@@ -191,7 +191,7 @@ checks:
     level: release
     needs: [qemu-aarch64, node]
     steps:
-      - test: &digests $(grep -rlE --include='*_test.go' '^func Test\w*(Golden|Digest|Bits)' ./sim ./models ./protocols ./internal/availability/r* ./internal/systems/services/model |
+      - test: &digests $(grep -rlE --include='*_test.go' '^func Test\w*(Golden|Digest|Bits)' ./sim ./models ./protocols ./internal/availability/r* ./internal/services/model |
           grep -vE 'clustertest|testdata' | xargs -n 1 dirname | sort -u)
         run: &pinned Golden Digest Bits
         env: GODEBUG=cpu.fma=off
@@ -239,13 +239,13 @@ checks:
           ^TestNetworkModelRunsOnTheHost$ ^TestOwnProcessHasFreshPackageVariables$
           ^TestBytesCrossProcessesIntactOnABadNetwork$ ^TestCrashLosesOrTearsUnsyncedData$ ^TestEveryFailpointHasItsEffect$
           ^TestGarbageCollectorCannotChangeARun$
-      - test: ./internal/systems/programs
+      - test: ./internal/realcode/programs
         tier: long
         run: ^TestCorrectServerPassesAHunt$ ^TestPlantedBugsAreFoundAndMinimized$
-      - test: ./internal/systems/maelstrom/internal/lockstep
+      - test: ./internal/realcode/maelstrom/internal/lockstep
         tier: long
         run: ^TestGoIsDeterministic$ ^TestPythonSeeds$ ^TestJavaScriptSeeds$
-      - test: ./internal/systems/maelstrom
+      - test: ./internal/realcode/maelstrom
         tier: long
         run: ^TestALostBroadcastShrinks$
   - name: sample/harnesses
@@ -370,7 +370,7 @@ checks:
     level: soak
     minutes: 6
     seeded: true
-    steps: [{test: ./cmd/internal/commands/stress/deployment, tier: full, run: RandomLayouts}]
+    steps: [{test: ./internal/deployment, tier: full, run: RandomLayouts}]
   - name: downtime
     about: the downtime per year agrees with the exact diagram for 100 random layouts and rates, and with plain runs of each store; sweep and stress agree for 200 deployments
     protects: docs/deployments.md#downtime-per-year
@@ -380,7 +380,7 @@ checks:
     minutes: 6
     seeded: true
     steps:
-      - {test: ./cmd/internal/commands/stress/deployment, tier: full, run: RandomRates PlainRuns}
+      - {test: ./internal/deployment, tier: full, run: RandomRates PlainRuns}
       - {test: ./cmd/command, tier: full, run: ^TestSweepAndStressAgree}
   - name: alarms-by-site
     about: 2,000 random scenarios and 2,000 runs of a hunt with quorums by site raise no false alarm
@@ -412,7 +412,7 @@ checks:
     level: soak
     minutes: 6
     seeded: true
-    steps: [{test: ./internal/systems/services, tier: full, run: RandomGraphs}]
+    steps: [{test: ./internal/services, tier: full, run: RandomGraphs}]
   - name: swarm
     about: every planted bug is found without hints, and 10,000 runs of each correct protocol pass
     protects: docs/evidence.md#finding-bugs
@@ -525,13 +525,13 @@ checks:
     protects: docs/evidence.md#models-and-checkers
     level: soak
     minutes: 8
-    steps: [{test: ./protocols/... ./internal/analysis/meter ./internal/systems/services/model, tier: full}]
+    steps: [{test: ./protocols/... ./internal/analysis/meter ./internal/services/model, tier: full}]
   - name: large-samples/intervals
     about: the coverage of the confidence intervals of latencies, at every load and length of a run
     protects: docs/statistics.md#confidence-intervals
     level: soak
     minutes: 6
-    steps: [{test: ./internal/systems/services/findings ./experiments/result, tier: full}]
+    steps: [{test: ./internal/services/findings ./experiments/result, tier: full}]
   - name: large-samples/studies
     about: every planted bug in its own scenario, and a copy of every study
     protects: docs/evidence.md#finding-bugs
@@ -612,7 +612,7 @@ checks:
     level: soak
     needs: [python3, node]
     minutes: 12
-    steps: [{test: ./internal/systems/maelstrom ./internal/systems/maelstrom/internal/lockstep, tier: full}]
+    steps: [{test: ./internal/realcode/maelstrom ./internal/realcode/maelstrom/internal/lockstep, tier: full}]
   - name: corpus
     about: lightcone test on twenty correct tests and twenty planted bugs, with thousands of seeds and with -race
     protects: docs/evidence.md#finding-bugs
@@ -660,7 +660,7 @@ checks:
     level: soak
     minutes: 30
     steps:
-      - {test: &simulations ./sim/... ./models/... ./protocols/... ./internal/systems/services/model ./internal/hunt/explore, tier: long, env: GOAMD64=v3}
+      - {test: &simulations ./sim/... ./models/... ./protocols/... ./internal/services/model ./internal/hunt/explore, tier: long, env: GOAMD64=v3}
       - {test: *simulations, tier: long, env: GODEBUG=cpu.fma=off}
       - {test: ./experiments/tests, tier: long, run: Digests, env: GOAMD64=v3}
       - {test: ./experiments/tests, tier: long, run: Digests, env: GODEBUG=cpu.fma=off}
@@ -713,21 +713,21 @@ checks:
       - *build
       - {test: ./internal/host/patch, env: &nextGo GOTOOLCHAIN=go1.27.0}
       - {test: ./internal/host/conformance, tier: long, env: *nextGo}
-      - {test: ./internal/systems/maelstrom/internal/lockstep, tier: long, run: ^TestGo, env: *nextGo}
+      - {test: ./internal/realcode/maelstrom/internal/lockstep, tier: long, run: ^TestGo, env: *nextGo}
       - {test: ./sim/simtest, tier: long, run: ^TestMain, env: *nextGo}
-      - {sh: bin/lightcone hunt internal/systems/programs/testdata/kv --runs 5 --out out/next-go, env: *nextGo}
+      - {sh: bin/lightcone hunt internal/realcode/programs/testdata/kv --runs 5 --out out/next-go, env: *nextGo}
       - sh: |
           "$ROOT/bin/lightcone" test ./process ./correct --runs 5
           "$ROOT/bin/lightcone" test ./planted -run LastItem || [ $? = 1 ]
         prints: '^--- FLAKY(.*\n){0,3}.*_test.go:\d+: .'
-        dir: internal/gotest/testdata/corpus
+        dir: internal/realcode/gotest/testdata/corpus
         env: *nextGo
   - name: real-services
     about: predictions from imported traces, compared with three real HTTP services
     protects: docs/evidence.md#real-systems
     changes:
       - import, or how services queue and hold workers (for import, also run LIGHTCONE_LONG=1 go test
-        ./cmd/internal/commands/importing/infer -traces FOLDER on real exports)
+        ./internal/services/infer -traces FOLDER on real exports)
     level: soak
     minutes: 4
     steps:
@@ -761,7 +761,7 @@ checks:
       - {test: ./portability, dir: *subjects, tier: full}
       - *build
       - sh: |
-          digest() { env "$@" bin/lightcone run internal/systems/programs/testdata/kv --out out/portability | grep '^digest'; }
+          digest() { env "$@" bin/lightcone run internal/realcode/programs/testdata/kv --out out/portability | grep '^digest'; }
           here=$(digest)
           there=$(digest GOARCH=arm64 LIGHTCONE_EXEC=qemu-aarch64)
           echo "$here; on arm64: $there"
@@ -1014,12 +1014,12 @@ checks:
     about: how whole programs scale, and the cost of a Go node in lockstep
     steps:
       - {test: ./internal/host/program, tier: full}
-      - {sh: go test -run '^$' -bench 'Go$' ./internal/systems/maelstrom/internal/lockstep, prints: ^Benchmark}
+      - {sh: go test -run '^$' -bench 'Go$' ./internal/realcode/maelstrom/internal/lockstep, prints: ^Benchmark}
   - name: bench-simpy
     about: the speed of service models, compared with SimPy, which PYTHON (python3) must have
     steps:
       - env: PYTHON="${PYTHON:-python3}"
-        sh: $PYTHON -c 'import simpy' && go test -run '^$' -bench SimPy -benchtime 3x -timeout 30m ./internal/systems/services
+        sh: $PYTHON -c 'import simpy' && go test -run '^$' -bench SimPy -benchtime 3x -timeout 30m ./internal/services
         prints: ^Benchmark
   - name: rediscover
     about: hunt old releases for the known bugs that match BUGS, and check that their fixes pass (CPU hours)

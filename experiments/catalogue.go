@@ -5,6 +5,9 @@ import (
 	"sync"
 
 	"lightcone/experiments/scenario"
+	"lightcone/internal/realcode/maelstrom"
+	"lightcone/internal/realcode/programs"
+	"lightcone/internal/services"
 	"lightcone/internal/studies"
 	availabilityraft "lightcone/internal/studies/availability-raft"
 	backoffcontention "lightcone/internal/studies/backoff-contention"
@@ -29,9 +32,6 @@ import (
 	seriesparallel "lightcone/internal/studies/series-parallel"
 	thousandmachines "lightcone/internal/studies/thousand-machines"
 	tracereplay "lightcone/internal/studies/trace-replay"
-	"lightcone/internal/systems/maelstrom"
-	"lightcone/internal/systems/programs"
-	"lightcone/internal/systems/services"
 	"lightcone/protocols"
 	"lightcone/protocols/declare"
 )

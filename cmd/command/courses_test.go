@@ -12,7 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/cmd/internal/commands/tolerates/tolerance"
+	"lightcone/internal/hunt/tolerance"
 	"lightcone/internal/search/adversary/kinds"
 	"lightcone/internal/testkit/long"
 	"lightcone/models/reliability"

@@ -26,7 +26,7 @@ import (
 	"lightcone/sim"
 )
 
-const corpus = "../../internal/gotest/testdata/corpus"
+const corpus = "../../internal/realcode/gotest/testdata/corpus"
 
 // inCorpus makes the corpus the working directory, and returns a function that runs lightcone test and checks its exit
 // code.

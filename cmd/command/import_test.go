@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
-	"lightcone/internal/systems/services"
+	"lightcone/internal/services"
 	"lightcone/internal/testkit/long"
 )
 

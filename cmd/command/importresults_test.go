@@ -12,7 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/cmd/internal/commands/stress/services"
+	servicestress "lightcone/internal/services/stress"
 	"lightcone/internal/testkit/long"
 )
 
@@ -94,7 +94,7 @@ func TestFlagsTurnConditionsIntoFacts(t *testing.T) {
 	require.Contains(t, out, finding)
 	require.NotContains(t, out, "Single points")
 	require.NotContains(t, out, "saturates")
-	for _, name := range []string{services.ReportFile, "summary.json"} {
+	for _, name := range []string{servicestress.ReportFile, "summary.json"} {
 		text, err := os.ReadFile(filepath.Join("out", name))
 		require.NoError(t, err)
 		require.Contains(t, string(text), finding)
@@ -116,7 +116,7 @@ func TestStressReadsAnEarlierImport(t *testing.T) {
 
 func TestStressSeparatesTheBaseline(t *testing.T) {
 	long.Only(t, "a rare operation needs long runs")
-	var r services.Results
+	var r servicestress.Results
 	require.NoError(t, json.Unmarshal([]byte(withTraces(t)("stress @rare-entry.yaml --load 1.1 --seeds 2 --for 40s --json")), &r))
 	require.Contains(t, r.Findings[0], "payment (an extra ")
 	// One operation in a thousand calls payment.

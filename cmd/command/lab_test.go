@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/cmd/internal/commands/lab/course"
+	"lightcone/internal/exercise/course"
 	"lightcone/notebooks"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"lightcone/experiments"
 	"lightcone/internal/input/document"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/sweep"
 	"lightcone/internal/sweep/runs"
 	"lightcone/internal/testkit/long"
@@ -108,7 +108,7 @@ func TestComparisonNamesOnlyItsRows(t *testing.T) {
 		plots := 0
 		for _, m := range s.Points[0].Measures {
 			label := runs.MetricLabel(m.Name)
-			_, err := os.Stat(filepath.Join("out", grid.PlainName(m.Name+" protocol")+".svg"))
+			_, err := os.Stat(filepath.Join("out", sweepspec.PlainName(m.Name+" protocol")+".svg"))
 			if err == nil {
 				plots++
 			}

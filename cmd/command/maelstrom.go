@@ -12,7 +12,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/files/resultdir"
 	"lightcone/internal/input/document"
-	"lightcone/internal/systems/maelstrom"
+	"lightcone/internal/realcode/maelstrom"
 )
 
 func (c *command) maelstrom() *cobra.Command {

@@ -12,8 +12,8 @@ import (
 
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/commands/scaffold/_newstore/store"
-	"lightcone/cmd/internal/commands/tolerates/tolerance"
 	"lightcone/experiments"
+	"lightcone/internal/hunt/tolerance"
 	"lightcone/internal/search/timeline/testdata/hermes"
 	"lightcone/internal/testkit/long"
 	"lightcone/protocols/declare"

@@ -10,11 +10,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/cmd/internal/commands/stress/deployment"
 	"lightcone/experiments"
 	"lightcone/experiments/result"
 	"lightcone/internal/analysis/goal"
 	"lightcone/internal/analysis/metrics"
+	"lightcone/internal/deployment"
 	"lightcone/internal/sweep"
 	"lightcone/internal/sweep/batch"
 	"lightcone/internal/sweep/comparison"

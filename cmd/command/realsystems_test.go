@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/cmd/internal/commands/stress/deployment"
 	"lightcone/experiments"
+	"lightcone/internal/deployment"
 	"lightcone/internal/testkit/long"
 	"lightcone/protocols/pingpong"
 )

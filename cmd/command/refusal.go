@@ -8,8 +8,8 @@ import (
 
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/cli/settings"
-	"lightcone/cmd/internal/commands/stress/deployment"
 	"lightcone/internal/analysis/metrics"
+	"lightcone/internal/deployment"
 	"lightcone/internal/sweep"
 )
 

@@ -16,7 +16,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/draw/runreport"
 	"lightcone/internal/files/resultdir"
-	"lightcone/internal/systems/programs"
+	"lightcone/internal/realcode/programs"
 	"lightcone/sim/trace"
 )
 

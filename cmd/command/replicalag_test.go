@@ -10,8 +10,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/cmd/internal/commands/stress/deployment"
 	"lightcone/internal/analysis/meter"
+	"lightcone/internal/deployment"
 	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
 )

@@ -13,9 +13,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/cmd/internal/commands/stress/deployment"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/deployment"
 	"lightcone/internal/files/resultdir"
 	"lightcone/internal/studies"
 	"lightcone/internal/sweep"

@@ -7,11 +7,11 @@ import (
 	"path/filepath"
 	"regexp"
 
-	"lightcone/cmd/internal/commands/importing/spans"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/files/atomicfile"
 	"lightcone/internal/files/outfile"
-	"lightcone/internal/systems/services"
+	"lightcone/internal/services"
+	"lightcone/internal/services/spans"
 )
 
 // spanFile receives the spans of a run. They go to a temporary file until the run has ended.

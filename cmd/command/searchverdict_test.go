@@ -12,10 +12,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/cmd/internal/commands/tolerates/tolerance"
 	"lightcone/experiments/hunttest"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/hunt"
+	"lightcone/internal/hunt/tolerance"
 	"lightcone/internal/testkit/long"
 	"lightcone/models/dist"
 	"lightcone/models/fault"

@@ -12,7 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/cmd/internal/commands/stress/services"
+	servicestress "lightcone/internal/services/stress"
 )
 
 const oddService = `=1+1 <b>&'" $(x)`
@@ -54,7 +54,7 @@ func TestStress(t *testing.T) {
 	require.Len(t, lines, 1+7)
 	require.Contains(t, read("stress.csv"), `"'=1+1`)
 
-	var r services.Results
+	var r servicestress.Results
 	require.NoError(t, json.Unmarshal([]byte(out), &r))
 	require.Contains(t, r.Files, filepath.Join("my out", "stress.png"))
 	if _, err := exec.LookPath("sh"); err != nil {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/cmd/internal/commands/stress/deployment"
+	"lightcone/internal/deployment"
 	"lightcone/internal/testkit/long"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"lightcone/cmd/internal/cli"
 	"lightcone/internal/input/document"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/sweep"
 	tables "lightcone/internal/sweep/runs"
 )
@@ -176,7 +176,7 @@ func pointRows(paint cli.Painter, s *sweep.Summary, point int, st statistic) (ro
 func expectedText(e sweep.SummaryExpectation, unit document.Unit) string {
 	text := e.Bound + unit.Number(e.Expected)
 	if e.Within > 0 {
-		text += " within " + grid.Percent(e.Within).String()
+		text += " within " + sweepspec.Percent(e.Within).String()
 	}
 	return text
 }

@@ -9,8 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/cmd/internal/commands/tolerates/tolerance"
 	"lightcone/internal/draw/report"
+	"lightcone/internal/hunt/tolerance"
 	"lightcone/internal/search/adversary/kinds"
 	"lightcone/internal/testkit/long"
 )

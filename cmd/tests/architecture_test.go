@@ -44,20 +44,21 @@ var layers = []string{
 	"internal/search/... internal/host internal/host/launch internal/host/patch internal/host/build internal/host/retest",
 	"sim/simtest internal/search/huntoptions protocols/kv/kvtest internal/testkit/consensustest internal/testkit/declaretest",
 	"internal/host/...",
-	"sim/clustertest internal/gotest/... internal/mutate",
+	"sim/clustertest internal/mutate",
 
 	// Scenarios: what they are read with, what they report, and the systems that they can run.
 	"internal/draw/... internal/sweep/batch internal/sweep/runs internal/sweep/effect internal/sweep/parquet",
 	"internal/input/... internal/analysis/... internal/setup/defaults internal/release/origin internal/studies/accepted",
 	"internal/availability/rare internal/availability/renewal",
-	"experiments/result internal/input/grid internal/draw/runreport",
+	"experiments/result internal/input/sweepspec internal/draw/runreport",
 	"experiments/scenario/... internal/testkit/schematest",
-	"internal/systems internal/systems/*",
+	"internal/services/... internal/realcode internal/realcode/*",
 
 	// The questions that the commands ask, and all that is built on them.
 	"internal/sweep/... internal/hunt/... internal/availability/...",
+	"internal/deployment internal/services/stress",
 	"experiments/hunttest experiments/studies internal/studies/... internal/testkit/scenariotest",
-	"internal/web/... notebooks/...",
+	"internal/web/... notebooks/... internal/exercise/course",
 	"experiments/...",
 
 	// The command.
@@ -174,7 +175,7 @@ func TestTheForbiddenEdgesAreForbidden(t *testing.T) {
 		{"lightcone/cmd/internal/commands/stress", "lightcone/cmd/internal/commands/list"},
 		{"lightcone/experiments", "lightcone/cmd/command"},
 		{"lightcone/experiments/scenario", "lightcone/internal/sweep"},
-		{"lightcone/internal/systems/programs", "lightcone/internal/systems/maelstrom"},
+		{"lightcone/internal/realcode/programs", "lightcone/internal/realcode/maelstrom"},
 		{"lightcone/internal/input/document", "lightcone/experiments"},
 		{"lightcone/experiments/scenario", "lightcone/internal/studies/raft-cost"},
 	} {

@@ -61,7 +61,7 @@ func TestNoNodeOutlivesTheCommand(t *testing.T) {
 func TestMaelstromPage(t *testing.T) {
 	long.Only(t, "it builds the command and a node")
 	bin, dir := buildCommand(t), t.TempDir()
-	require.NoError(t, os.CopyFS(filepath.Join(dir, "node"), os.DirFS("../../internal/systems/maelstrom/testdata/node")))
+	require.NoError(t, os.CopyFS(filepath.Join(dir, "node"), os.DirFS("../../internal/realcode/maelstrom/testdata/node")))
 	out := runWith(t, 1, dir, bin, append(words(documented(t, maelstromPage, 0))[1:], "--step-timeout", "2m", "broadcast", "no-retry")...)
 	_, blocks := readme(t, maelstromPage)
 	shown := find(t, blocks, "text", 0).text

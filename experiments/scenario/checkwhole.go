@@ -13,8 +13,8 @@ import (
 	"lightcone/internal/analysis/meter"
 	"lightcone/internal/analysis/metrics"
 	"lightcone/internal/input/document"
-	"lightcone/internal/input/grid"
-	"lightcone/internal/input/grid/level"
+	"lightcone/internal/input/sweepspec"
+	"lightcone/internal/input/sweepspec/level"
 	"lightcone/internal/sweep/runs"
 	"lightcone/internal/text/mismatch"
 	"lightcone/protocols/declare"
@@ -87,7 +87,7 @@ func (c *checker) searches() {
 
 // held checks that a "where" or "baseline" mapping names only parameters (factors) and values (levels) that the sweep
 // varies. A level that an override has removed is not an error; it just matches no point.
-func (c *checker) held(set grid.LevelSet, v *document.Value, path string) {
+func (c *checker) held(set sweepspec.LevelSet, v *document.Value, path string) {
 	var names []string
 	for _, f := range c.Vary {
 		names = append(names, f.Name)
@@ -113,7 +113,7 @@ func (c *checker) held(set grid.LevelSet, v *document.Value, path string) {
 }
 
 // expect checks that the keys of an expectation fit together.
-func (c *checker) expect(e *grid.Expect, v *document.Value, path string) {
+func (c *checker) expect(e *sweepspec.Expect, v *document.Value, path string) {
 	if _, err := runs.ParseStatistic(e.Statistic); err != nil && e.Statistic != "" {
 		c.bad(path+".statistic", "", mismatch.Of(err).Want)
 	}

@@ -14,7 +14,7 @@ import (
 	"lightcone/experiments/scenario/internal/hardware"
 	"lightcone/experiments/scenario/internal/short"
 	"lightcone/internal/input/document"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/setup/defaults"
 	"lightcone/internal/setup/precedence"
 )
@@ -182,7 +182,7 @@ func nameFrom(file string, keeps func(rune) bool) string {
 //
 // A narrower setting applies after a wider one, whether it is an override or a level: an override of network.loss holds at
 // every level of the factor network.
-func (s *Scenario) At(p grid.Point) (*Scenario, error) {
+func (s *Scenario) At(p sweepspec.Point) (*Scenario, error) {
 	all := slices.Clone(s.overrides)
 	for f, l := range p.Levels {
 		all = append(all, short.Levels(s.Vary[f].Levels[l].Overrides)...)

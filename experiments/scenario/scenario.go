@@ -9,7 +9,7 @@ import (
 	"lightcone/internal/analysis/unmodeled"
 	"lightcone/internal/draw/report"
 	"lightcone/internal/input/document"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/search"
 	"lightcone/models/network"
 	"lightcone/protocols/kv"
@@ -53,16 +53,16 @@ type Scenario struct {
 	NotModeled   []unmodeled.Gap    `yaml:"not-modeled" jsonschema:"maxItems=100" jsonschema_description:"faults and further cases whose effect on the real system the scenario does not model. A run that touches an entry prints its reason, stress gives no result for it, and a goal that depends on it is undecided; default: none"`
 	Decides      *unmodeled.Decides `yaml:"decides" jsonschema_description:"the kinds of goal on which the model of a real system gives a verdict. All other goals are undecided; default: every goal gets one"`
 
-	Vary     grid.Vary          `yaml:"vary" jsonschema_description:"settings that a sweep varies (its factors). Each key maps to a list of values; use 'cases' to change several keys together. The sweep runs every combination, and the first factor varies slowest. A single run ignores this section, unless the scenario is incomplete without it; the run then takes the first level of each key that the scenario needs"`
-	Seeds    *grid.Seeds        `yaml:"seeds" jsonschema_description:"seeds that a sweep runs at every point of the grid; default: 1 to 30"`
-	Measure  []string           `yaml:"metrics" jsonschema:"minItems=1,uniqueItems=true" jsonschema_description:"metrics that a sweep keeps, by id or name (lightcone list metrics); default: all"`
-	Baseline grid.LevelSet      `yaml:"baseline" jsonschema_description:"the setting with which a sweep compares the others, such as {policy: none}; runs are paired by seed"`
-	Plot     []grid.PlotSpec    `yaml:"plot" jsonschema_description:"plots that a sweep draws"`
-	Expect   []grid.Expect      `yaml:"expect" jsonschema_description:"expected values of metrics, which a sweep checks"`
-	Goals    []string           `yaml:"goals" jsonschema:"minItems=1,uniqueItems=true" jsonschema_description:"bounds on metrics, such as availability_by_time>99.99% or rto<30s, or survives=site for stress; sweep and stress name the points that meet all of them"`
-	Full     document.Overrides `yaml:"full" jsonschema_description:"overrides that --full applies to a sweep: {seeds: 10000, duration: 1h}"`
+	Vary     sweepspec.Vary       `yaml:"vary" jsonschema_description:"settings that a sweep varies (its factors). Each key maps to a list of values; use 'cases' to change several keys together. The sweep runs every combination, and the first factor varies slowest. A single run ignores this section, unless the scenario is incomplete without it; the run then takes the first level of each key that the scenario needs"`
+	Seeds    *sweepspec.Seeds     `yaml:"seeds" jsonschema_description:"seeds that a sweep runs at every point of the grid; default: 1 to 30"`
+	Measure  []string             `yaml:"metrics" jsonschema:"minItems=1,uniqueItems=true" jsonschema_description:"metrics that a sweep keeps, by id or name (lightcone list metrics); default: all"`
+	Baseline sweepspec.LevelSet   `yaml:"baseline" jsonschema_description:"the setting with which a sweep compares the others, such as {policy: none}; runs are paired by seed"`
+	Plot     []sweepspec.PlotSpec `yaml:"plot" jsonschema_description:"plots that a sweep draws"`
+	Expect   []sweepspec.Expect   `yaml:"expect" jsonschema_description:"expected values of metrics, which a sweep checks"`
+	Goals    []string             `yaml:"goals" jsonschema:"minItems=1,uniqueItems=true" jsonschema_description:"bounds on metrics, such as availability_by_time>99.99% or rto<30s, or survives=site for stress; sweep and stress name the points that meet all of them"`
+	Full     document.Overrides   `yaml:"full" jsonschema_description:"overrides that --full applies to a sweep: {seeds: 10000, duration: 1h}"`
 
-	Swarm grid.Vary `yaml:"swarm" jsonschema_description:"settings that a hunt samples for each run, in the syntax of 'vary', with the simplest value first. This turns on --swarm, and replaces the default ranges for the same keys. A single run ignores this section"`
+	Swarm sweepspec.Vary `yaml:"swarm" jsonschema_description:"settings that a hunt samples for each run, in the syntax of 'vary', with the simplest value first. This turns on --swarm, and replaces the default ranges for the same keys. A single run ignores this section"`
 
 	source   string          // the file's text
 	set      []string        // the overrides, key=value
@@ -90,7 +90,7 @@ type Scenario struct {
 
 // System is implemented by the Params of a protocol that has its own scenario section, named after the protocol, which
 // replaces the keys protocol and nodes. A System has its own clients, which keep no history. Package
-// internal/systems/services implements it.
+// internal/services implements it.
 type System interface {
 	// Describe adds the section to the scenario schema.
 	Describe(root *jsonschema.Schema)
@@ -111,7 +111,7 @@ type System interface {
 }
 
 // External is a System whose nodes are programs outside the simulator. Its runs are slow, and go on after the scenario's
-// duration so that the clients can finish. Package internal/systems/maelstrom implements it.
+// duration so that the clients can finish. Package internal/realcode/maelstrom implements it.
 type External interface {
 	System
 	// Unrepeatable says why two runs of one seed may differ. It returns "" if they do not.
@@ -119,7 +119,7 @@ type External interface {
 }
 
 // Hosted is an External system whose nodes have host names and report a history. Its Lanes are those names, and its Books
-// are a [Driver]. Its Compose resolves the targets of faults. Package internal/systems/programs implements it.
+// are a [Driver]. Its Compose resolves the targets of faults. Package internal/realcode/programs implements it.
 type Hosted interface {
 	External
 	// Roles returns the roles that its nodes can have.

@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/sweep"
 	"lightcone/internal/sweep/runs"
 	"lightcone/internal/testkit/long"
@@ -114,14 +114,14 @@ func TestNoMistakeBoundsTheRecurrenceTime(t *testing.T) {
 
 func TestUpperLimitOfAnUnseenTailRefutesNothing(t *testing.T) {
 	w, findings := comparisonInput(t, "mttf-heavy-tail")
-	assert.Equal(t, grid.Undecidable, w.Expectations[0].Finding())
+	assert.Equal(t, sweepspec.Undecidable, w.Expectations[0].Finding())
 	assert.Contains(t, findings, "assumes a light tail")
 
 	w, _ = comparisonInput(t, "mttf-heavy-tail", "expect[0].value=30")
-	assert.Equal(t, grid.Contrary, w.Expectations[0].Finding(), "the lower limit assumes nothing")
+	assert.Equal(t, sweepspec.Contrary, w.Expectations[0].Finding(), "the lower limit assumes nothing")
 
 	w, findings = comparisonInput(t, "mttf-heavy-tail", "faults[0].up=uniform(10s, 30s)")
-	assert.Equal(t, grid.Contrary, w.Expectations[0].Finding(), "the runs have room for far longer lifetimes")
+	assert.Equal(t, sweepspec.Contrary, w.Expectations[0].Finding(), "the runs have room for far longer lifetimes")
 	assert.NotContains(t, findings, "tail")
 }
 

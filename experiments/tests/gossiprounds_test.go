@@ -6,14 +6,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/sweep"
 )
 
 // The study expects the number of rounds that the Markov chain predicts, as long as the chain models the scenario.
 func TestGossipRoundsExpects(t *testing.T) {
 	study, _ := experiments.Catalog().Study("gossip-rounds")
-	expect := func(sets ...string) []grid.Expectation {
+	expect := func(sets ...string) []sweepspec.Expectation {
 		s, err := sweep.New(experiments.Catalog(), "gossip-rounds", sweep.Options{Set: sets})
 		require.NoError(t, err)
 		es, err := study.(sweep.Study).Expect(s, s.Point(0))

@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/sweep"
 	"lightcone/internal/sweep/runs"
 )
@@ -121,7 +121,7 @@ expect:
 		require.Equal(t, 1.0, mean.Value)
 		assert.False(t, mean.Known())
 		for _, e := range w.Expectations {
-			assert.Equal(t, grid.Undecidable, e.Finding(), "%s %s%v", e.Measure, e.Bound, e.Expected)
+			assert.Equal(t, sweepspec.Undecidable, e.Finding(), "%s %s%v", e.Measure, e.Bound, e.Expected)
 		}
 		assert.Contains(t, findings, "No outage occurred")
 		if duration == "100h" { // 30 * 100 h / -ln(0.025) = 813 h, and 1 / 814 = 0.12 %
@@ -151,7 +151,7 @@ func TestFaultsThatDidNotStrikeConfirmNothing(t *testing.T) {
 		"faults: [{kind: pause, up: exponential(mean=10h), down: 1s}]\nexpect: [{metric: latency_mean, at-most: 2.1}]",
 	} {
 		w, _, _ := sweepText(t, store+text)
-		assert.Equal(t, grid.Undecidable, w.Expectations[0].Finding(), text)
+		assert.Equal(t, sweepspec.Undecidable, w.Expectations[0].Finding(), text)
 	}
 }
 

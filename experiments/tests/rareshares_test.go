@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/result"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/sweep/runs"
 	"lightcone/internal/testkit/long"
 	"lightcone/sim/measure"
@@ -46,7 +46,7 @@ func TestFewOutagesGetAnIntervalWithANote(t *testing.T) {
 	require.Equal(t, runs.ReasonFewEvents, mean.Reason)
 	assertCovers(t, mean, pairUnavailability)
 	assert.Less(t, mean.High, 0.001)
-	assert.Equal(t, grid.Undecidable, w.Expectations[0].Finding())
+	assert.Equal(t, sweepspec.Undecidable, w.Expectations[0].Finding())
 	files, err := w.ResultFiles()
 	require.NoError(t, err)
 	report := slices.IndexFunc(files, func(f result.File) bool { return f.Name == "report.md" })
@@ -92,8 +92,8 @@ func TestSingleErrorsInFewRunsDecideBounds(t *testing.T) {
 			require.True(t, mean.Known())
 			factors = append(factors, mean.High/mean.Value)
 			agrees := func(bound float64) bool {
-				e := grid.Expectation{Value: mean, Bound: grid.AtMost, Expected: bound}
-				return grid.AgreementOf(table, 0, runs.Mean, e, grid.FalseAlarm) == result.Agrees
+				e := sweepspec.Expectation{Value: mean, Bound: sweepspec.AtMost, Expected: bound}
+				return sweepspec.AgreementOf(table, 0, runs.Mean, e, sweepspec.FalseAlarm) == result.Agrees
 			}
 			if agrees(30 * rate) {
 				loose++

@@ -11,7 +11,7 @@ import (
 	"lightcone/experiments"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/sweep"
 	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/scenariotest"
@@ -67,7 +67,7 @@ func TestTrueSweepPassesWithAnyNumberOfSeeds(t *testing.T) {
 		w := swept(t, s)
 		require.Len(t, w.Expectations, testableExpectations(t, seeds), "%d seeds", seeds)
 		for _, e := range w.Expectations {
-			require.NotEqual(t, grid.Contrary, e.Finding(), "%d seeds: %+v", seeds, e)
+			require.NotEqual(t, sweepspec.Contrary, e.Finding(), "%d seeds: %+v", seeds, e)
 		}
 		require.True(t, w.AsExpected())
 	}

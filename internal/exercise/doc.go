@@ -1,3 +1,3 @@
 // Package exercise groups the packages for exam questions, in which a scenario spells out an execution or some logs and lightcone
-// computes the answer. Labs and their grading belong in notebooks and cmd/internal/commands/lab/course.
+// computes the answer. Labs and their grading belong in notebooks and internal/exercise/course.
 package exercise

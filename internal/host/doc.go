@@ -17,8 +17,8 @@
 //	simfs, schedule   the file system; the order of goroutines
 //	stack, host       stack traces; this package
 //
-// They have four users: sim/clustertest, internal/gotest (the command lightcone test), internal/systems/programs and
-// internal/systems/maelstrom. Package sim/simtest uses only retest and build.
+// They have four users: sim/clustertest, internal/realcode/gotest (the command lightcone test), internal/realcode/programs and
+// internal/realcode/maelstrom. Package sim/simtest uses only retest and build.
 //
 // # The path of a system call
 //

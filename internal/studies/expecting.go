@@ -6,7 +6,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/input/document"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/sweep"
 	"lightcone/internal/sweep/runs"
 	"lightcone/sim"
@@ -28,12 +28,12 @@ func OrExpecting(study scenario.Study, s *scenario.Scenario) scenario.Study {
 
 // Beside returns an analysis that adds expected means to the metrics of a single run. Bounds, other statistics and
 // declared differences need a sweep and are ignored.
-func Beside(expected []grid.Expectation) *scenario.Analysis {
+func Beside(expected []sweepspec.Expectation) *scenario.Analysis {
 	return &scenario.Analysis{Finish: func(_ sim.View, o *scenario.Outcome) (*scenario.Report, error) {
 		r := &scenario.Report{Picture: o.Picture}
 		for _, e := range expected {
 			i := slices.IndexFunc(o.Measures, func(m result.Measure) bool { return runs.RefersTo(e.Measure, m.Name) })
-			if i >= 0 && e.Bound == grid.Exactly && e.Because == "" && (e.Statistic == "" || e.Statistic == runs.Mean.String()) {
+			if i >= 0 && e.Bound == sweepspec.Exactly && e.Because == "" && (e.Statistic == "" || e.Statistic == runs.Mean.String()) {
 				m := o.Measures[i]
 				scale, err := document.Formula{Text: e.Source}.Scale(m.Unit)
 				if err != nil {

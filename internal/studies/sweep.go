@@ -2,7 +2,7 @@ package studies
 
 import (
 	"lightcone/experiments/scenario"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/sweep"
 	"lightcone/sim"
 )
@@ -15,7 +15,7 @@ type Sweep struct {
 	// Alone replaces Trial for a single run outside a sweep, which can have a diagram and figures.
 	Alone func(p *scenario.Plan) (*scenario.Analysis, error)
 	// Form returns expected values for a point, in addition to those in the expect section. at is the point's scenario.
-	Form func(s *sweep.Sweep, p grid.Point, at *scenario.Scenario) ([]grid.Expectation, error)
+	Form func(s *sweep.Sweep, p sweepspec.Point, at *scenario.Scenario) ([]sweepspec.Expectation, error)
 	// Draw returns figures in addition to those in the plot section.
 	Draw func(r *sweep.Swept) ([]sweep.Figure, error)
 }
@@ -37,7 +37,7 @@ func (s Sweep) Watch(p *scenario.Plan) (*scenario.Analysis, error) {
 }
 
 // Expect implements sweep.Study.
-func (s Sweep) Expect(w *sweep.Sweep, p grid.Point) ([]grid.Expectation, error) {
+func (s Sweep) Expect(w *sweep.Sweep, p sweepspec.Point) ([]sweepspec.Expectation, error) {
 	if s.Form == nil {
 		return nil, nil
 	}

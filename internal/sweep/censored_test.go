@@ -9,7 +9,7 @@ import (
 	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/draw/chart"
 	"lightcone/internal/input/document"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/sweep/runs"
 )
 
@@ -53,7 +53,7 @@ func TestIncompleteRunsAreCountedAndGiveNoTrend(t *testing.T) {
 			require.Equal(t, c.row, texts(w.measuredGrid(0, document.Unit{Scale: 1}))[3][:len(c.row)])
 
 			for _, kind := range []string{"lines", "points", "bars", "box", "violin"} {
-				f, err := grid.PlotSpec{X: "outage", Y: "downtime", Kind: kind}.Figure(w.Table, nil)
+				f, err := sweepspec.PlotSpec{X: "outage", Y: "downtime", Kind: kind}.Figure(w.Table, nil)
 				require.NoError(t, err)
 				require.Contains(t, f.Caption, c.count)
 				_, err = f.SVG()

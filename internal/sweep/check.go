@@ -8,7 +8,7 @@ import (
 
 	"lightcone/experiments/scenario"
 	"lightcone/internal/input/document"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/search/pool"
 	"lightcone/internal/text/mismatch"
 )
@@ -82,7 +82,7 @@ func (s *Sweep) point(index int) document.Problems {
 }
 
 // names returns the variables that formulas can use at a point.
-func (s *Sweep) names(at *scenario.Scenario, p grid.Point) map[string]any {
+func (s *Sweep) names(at *scenario.Scenario, p sweepspec.Point) map[string]any {
 	names := at.Names()
 	short := map[string]int{}
 	for _, f := range s.Factors {
@@ -137,7 +137,7 @@ func (s *Sweep) plots() (problems document.Problems) {
 	for i, p := range s.Scenario.Plot {
 		v := s.Scenario.Document().Get("plot").Items[i]
 		path := document.Element("$.plot", i)
-		if err := p.Check(s.Factors, s.wanted()); err != nil && !slices.ContainsFunc(s.Scenario.Vary, grid.Variable.Replaced) {
+		if err := p.Check(s.Factors, s.wanted()); err != nil && !slices.ContainsFunc(s.Scenario.Vary, sweepspec.Variable.Replaced) {
 			for _, e := range document.Unjoined(err) {
 				m := mismatch.Of(errors.Unwrap(e)) // without the package prefix
 				want := cmp.Or(m.Want, "a plot that can be drawn")
@@ -154,7 +154,7 @@ func (s *Sweep) plots() (problems document.Problems) {
 }
 
 // applies reports whether an expectation applies at a point.
-func applies(e *grid.Expect, s *Sweep, p grid.Point) bool {
+func applies(e *sweepspec.Expect, s *Sweep, p sweepspec.Point) bool {
 	for _, l := range e.Where {
 		for i, f := range s.Factors {
 			if f.Name == l.Factor && f.Levels[p.Levels[i]].Label != l.Level {

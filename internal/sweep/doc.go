@@ -32,7 +32,7 @@
 //
 // A range without count or step is searched for the values that meet the goals; see search.go and package limit.
 //
-// The number of seeds is either fixed, or grows until a relative precision is reached (grid.Seeds). The stopping rule
+// The number of seeds is either fixed, or grows until a relative precision is reached (sweepspec.Seeds). The stopping rule
 // is checked only occasionally, and its confidence intervals cover slightly less than 95 % (see [Sweep.Task]). The
 // "until" key ends a run when a property first holds. If it never holds, the metric "time until" is missing, not 0. The
 // warm-up is a fixed duration in the scenario. It is not estimated from each run, as MSER-5 would do (White, Simulation
@@ -42,6 +42,6 @@
 // An expected value is a formula over the factors and the scenario's values, a bound, or a study's closed-form result
 // ([Study]). A metric agrees with it unless the difference exceeds sampling error plus the declared tolerance. If all
 // expectations are true, one sweep in a thousand reports a difference, however many expectations it has
-// (grid.FalseAlarm). The "because" key declares that a metric differs from its expected value for a known reason; the
+// (sweepspec.FalseAlarm). The "because" key declares that a metric differs from its expected value for a known reason; the
 // sweep then also reports it if they turn out to agree.
 package sweep

@@ -14,7 +14,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/input/document"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/sweep/batch"
 	"lightcone/internal/sweep/runs"
 	"lightcone/internal/testkit/long"
@@ -23,7 +23,7 @@ import (
 )
 
 // expectedFindings returns the findings for a sweep's expectations, in report order.
-func expectedFindings(w *Swept) (list []grid.Finding) {
+func expectedFindings(w *Swept) (list []sweepspec.Finding) {
 	for _, e := range w.Expectations {
 		list = append(list, e.Finding())
 	}
@@ -37,25 +37,25 @@ func TestExpectations(t *testing.T) {
 	require.NoError(t, err)
 	for _, c := range []struct {
 		name, expect string
-		want         []grid.Finding // at loss 0.1 and 0.3
+		want         []sweepspec.Finding // at loss 0.1 and 0.3
 	}{
-		{"right", "value: 1/(1-loss)^2", []grid.Finding{grid.Agreed, grid.Agreed}},
-		{"by the whole key", "value: 1/(1-network_loss)^2", []grid.Finding{grid.Agreed, grid.Agreed}},
-		{"by the scenario", "value: 1/(1-network.loss)^nodes", []grid.Finding{grid.Agreed, grid.Agreed}},
-		{"wrong: one way only", "value: 1/(1-loss)", []grid.Finding{grid.Contrary, grid.Contrary}},
-		{"wrong at one point", "value: 1.2346", []grid.Finding{grid.Agreed, grid.Contrary}},
-		{"by case", `value: "policy == 'many' ? 1/(1-loss)^2 : 0"`, []grid.Finding{grid.Agreed, grid.Agreed}},
-		{"differs, and it is said why", "value: 1/(1-loss), because: the reply is lost too", []grid.Finding{grid.Explained, grid.Explained}},
-		{"does not differ, though it is said", "value: 1/(1-loss)^2, because: nothing", []grid.Finding{grid.Unshown, grid.Unshown}},
-		{"within a tolerance", "value: 1/(1-loss)^2 * 1.08, within: 10%", []grid.Finding{grid.Agreed, grid.Agreed}},
-		{"beyond a tolerance", "value: 1/(1-loss)^2 * 1.2, within: 10%", []grid.Finding{grid.Contrary, grid.Contrary}},
-		{"a bound kept", "at-most: 1/(1-loss)^3", []grid.Finding{grid.Agreed, grid.Agreed}},
-		{"a bound broken", "at-least: 1/(1-loss)^3", []grid.Finding{grid.Contrary, grid.Contrary}},
-		{"a bound touched", "at-most: 1/(1-loss)^2 - 0.001", []grid.Finding{grid.Agreed, grid.Agreed}},
-		{"only there", "value: 1/(1-loss), where: {network.loss: 0.3}", []grid.Finding{grid.Contrary}},
-		{"the least", "value: 1, statistic: min", []grid.Finding{grid.Contrary, grid.Contrary}},
-		{"the most, bounded", "at-most: 3, statistic: max", []grid.Finding{grid.Agreed, grid.Agreed}},
-		{"a quantile beyond the runs", "value: 1.5, statistic: p99", []grid.Finding{grid.Undecidable, grid.Contrary}}, // with 20 runs
+		{"right", "value: 1/(1-loss)^2", []sweepspec.Finding{sweepspec.Agreed, sweepspec.Agreed}},
+		{"by the whole key", "value: 1/(1-network_loss)^2", []sweepspec.Finding{sweepspec.Agreed, sweepspec.Agreed}},
+		{"by the scenario", "value: 1/(1-network.loss)^nodes", []sweepspec.Finding{sweepspec.Agreed, sweepspec.Agreed}},
+		{"wrong: one way only", "value: 1/(1-loss)", []sweepspec.Finding{sweepspec.Contrary, sweepspec.Contrary}},
+		{"wrong at one point", "value: 1.2346", []sweepspec.Finding{sweepspec.Agreed, sweepspec.Contrary}},
+		{"by case", `value: "policy == 'many' ? 1/(1-loss)^2 : 0"`, []sweepspec.Finding{sweepspec.Agreed, sweepspec.Agreed}},
+		{"differs, and it is said why", "value: 1/(1-loss), because: the reply is lost too", []sweepspec.Finding{sweepspec.Explained, sweepspec.Explained}},
+		{"does not differ, though it is said", "value: 1/(1-loss)^2, because: nothing", []sweepspec.Finding{sweepspec.Unshown, sweepspec.Unshown}},
+		{"within a tolerance", "value: 1/(1-loss)^2 * 1.08, within: 10%", []sweepspec.Finding{sweepspec.Agreed, sweepspec.Agreed}},
+		{"beyond a tolerance", "value: 1/(1-loss)^2 * 1.2, within: 10%", []sweepspec.Finding{sweepspec.Contrary, sweepspec.Contrary}},
+		{"a bound kept", "at-most: 1/(1-loss)^3", []sweepspec.Finding{sweepspec.Agreed, sweepspec.Agreed}},
+		{"a bound broken", "at-least: 1/(1-loss)^3", []sweepspec.Finding{sweepspec.Contrary, sweepspec.Contrary}},
+		{"a bound touched", "at-most: 1/(1-loss)^2 - 0.001", []sweepspec.Finding{sweepspec.Agreed, sweepspec.Agreed}},
+		{"only there", "value: 1/(1-loss), where: {network.loss: 0.3}", []sweepspec.Finding{sweepspec.Contrary}},
+		{"the least", "value: 1, statistic: min", []sweepspec.Finding{sweepspec.Contrary, sweepspec.Contrary}},
+		{"the most, bounded", "at-most: 3, statistic: max", []sweepspec.Finding{sweepspec.Agreed, sweepspec.Agreed}},
+		{"a quantile beyond the runs", "value: 1.5, statistic: p99", []sweepspec.Finding{sweepspec.Undecidable, sweepspec.Contrary}}, // with 20 runs
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			w, err := sweepOf(t, lossy+"expect: [{measure: pings per round, "+c.expect+"}]\n", o).Results(records)
@@ -67,36 +67,36 @@ func TestExpectations(t *testing.T) {
 
 // Two runs without a loss do not prove that losses never happen.
 func TestFewEqualRuns(t *testing.T) {
-	judged := func(n int, e grid.Expectation) result.Agreement { return judgedAlone(make([]float64, n), e) }
-	require.Equal(t, result.Unknown, judged(2, grid.Expectation{Expected: 0.1}))
-	require.Equal(t, result.Unknown, judged(4, grid.Expectation{Expected: 0.1, Bound: grid.AtLeast}))
-	require.Equal(t, result.Unknown, judged(5, grid.Expectation{Expected: 0.1}), "none in 5 runs fits 1 in 1000 as well as 1 in 10")
-	require.Equal(t, result.Unknown, judged(30, grid.Expectation{Expected: 0.1, Bound: grid.AtMost}), "30 runs allow 3.69/30")
-	require.Equal(t, result.Agrees, judged(40, grid.Expectation{Expected: 0.1, Bound: grid.AtMost}))
-	require.Equal(t, result.Unknown, judged(10, grid.Expectation{Expected: 0.5}), "to 1 in 2 by e^-5, which is no proof")
-	require.Equal(t, result.Differs, judged(20, grid.Expectation{Expected: 0.5}))
-	require.Equal(t, result.Unknown, judged(2, grid.Expectation{Expected: 0.1, Within: 0.1}))
-	require.Equal(t, result.Differs, judged(1, grid.Expectation{Expected: 0.1, Within: 0.1}), "a tolerance is all there is to judge one run by")
-	require.Equal(t, result.Agrees, judged(2, grid.Expectation{}))
+	judged := func(n int, e sweepspec.Expectation) result.Agreement { return judgedAlone(make([]float64, n), e) }
+	require.Equal(t, result.Unknown, judged(2, sweepspec.Expectation{Expected: 0.1}))
+	require.Equal(t, result.Unknown, judged(4, sweepspec.Expectation{Expected: 0.1, Bound: sweepspec.AtLeast}))
+	require.Equal(t, result.Unknown, judged(5, sweepspec.Expectation{Expected: 0.1}), "none in 5 runs fits 1 in 1000 as well as 1 in 10")
+	require.Equal(t, result.Unknown, judged(30, sweepspec.Expectation{Expected: 0.1, Bound: sweepspec.AtMost}), "30 runs allow 3.69/30")
+	require.Equal(t, result.Agrees, judged(40, sweepspec.Expectation{Expected: 0.1, Bound: sweepspec.AtMost}))
+	require.Equal(t, result.Unknown, judged(10, sweepspec.Expectation{Expected: 0.5}), "to 1 in 2 by e^-5, which is no proof")
+	require.Equal(t, result.Differs, judged(20, sweepspec.Expectation{Expected: 0.5}))
+	require.Equal(t, result.Unknown, judged(2, sweepspec.Expectation{Expected: 0.1, Within: 0.1}))
+	require.Equal(t, result.Differs, judged(1, sweepspec.Expectation{Expected: 0.1, Within: 0.1}), "a tolerance is all there is to judge one run by")
+	require.Equal(t, result.Agrees, judged(2, sweepspec.Expectation{}))
 }
 
 // judgedAlone tests an expectation against the given values, as the only expectation of a sweep.
-func judgedAlone(xs []float64, e grid.Expectation) result.Agreement {
+func judgedAlone(xs []float64, e sweepspec.Expectation) result.Agreement {
 	t := &runs.Table{Points: [][]int{{}}, Measures: []runs.Measure{{Name: "x"}}}
 	for i, x := range xs {
 		t.Rows = append(t.Rows, runs.Row{Seed: uint64(i), Verdict: "pass", Digest: scenario.Hex(uint64(i)), Values: []float64{x}})
 	}
 	e.Value = t.Estimate(0, 0, runs.Mean, runs.Confidence)
-	return grid.AgreementOf(t, 0, runs.Mean, e, grid.FalseAlarm)
+	return sweepspec.AgreementOf(t, 0, runs.Mean, e, sweepspec.FalseAlarm)
 }
 
 // If all runs have the same digest, nothing was random, and two runs are as good as a thousand.
 func TestRunsWithoutChance(t *testing.T) {
 	const certain = "protocol: pingpong\nnodes: 2\nnetwork: {latency: 5ms}\nseeds: 2\n"
-	for expect, want := range map[string]grid.Finding{"value: 1": grid.Agreed, "value: 1.01": grid.Contrary, "at-least: 1.01": grid.Contrary} {
+	for expect, want := range map[string]sweepspec.Finding{"value: 1": sweepspec.Agreed, "value: 1.01": sweepspec.Contrary, "at-least: 1.01": sweepspec.Contrary} {
 		s := sweepOf(t, certain+"expect: [{measure: pings per round, "+expect+"}]\n", Options{})
 		w := worked(t, s, 0)
-		require.Equal(t, []grid.Finding{want}, expectedFindings(w), expect)
+		require.Equal(t, []sweepspec.Finding{want}, expectedFindings(w), expect)
 	}
 }
 
@@ -110,7 +110,7 @@ func TestNothingIsExpectedToBeInfinite(t *testing.T) {
 		require.ErrorContains(t, err, "infinite", expect)
 		require.ErrorContains(t, err, fmt.Sprintf("a.yaml:%d:", strings.Count(lossy, "\n")+2), "the line is told: %s", expect)
 	}
-	for _, e := range []grid.Expectation{{Expected: math.Inf(1)}, {Expected: math.Inf(1), Bound: grid.AtMost}, {Expected: math.NaN()}, {Expected: math.Inf(-1), Within: 0.1}} {
+	for _, e := range []sweepspec.Expectation{{Expected: math.Inf(1)}, {Expected: math.Inf(1), Bound: sweepspec.AtMost}, {Expected: math.NaN()}, {Expected: math.Inf(-1), Within: 0.1}} {
 		require.Equal(t, result.Unknown, judgedAlone([]float64{1, 2, 3, 4, 5}, e))
 	}
 }
@@ -240,7 +240,7 @@ func TestSequentialCoverage(t *testing.T) {
 }
 
 func TestEqualDurationsRefuteOnlyWhatTheyCan(t *testing.T) {
-	judged := func(n int, ms float64, s runs.Statistic, e grid.Expectation) result.Agreement {
+	judged := func(n int, ms float64, s runs.Statistic, e sweepspec.Expectation) result.Agreement {
 		table := &runs.Table{Points: [][]int{{}}, Measures: []runs.Measure{{Name: "wait", Unit: "ms"}}}
 		for i := range n {
 			row := runs.Row{Seed: uint64(i), Digest: scenario.Hex(uint64(i)), VirtualTime: 4, Values: []float64{ms}}
@@ -250,20 +250,20 @@ func TestEqualDurationsRefuteOnlyWhatTheyCan(t *testing.T) {
 			table.Rows = append(table.Rows, row)
 		}
 		e.Value = table.Estimate(0, 0, s, runs.Confidence)
-		return grid.AgreementOf(table, 0, s, e, grid.FalseAlarm)
+		return sweepspec.AgreementOf(table, 0, s, e, sweepspec.FalseAlarm)
 	}
-	require.Equal(t, result.Differs, judged(10, 200, runs.Mean, grid.Expectation{Expected: 10, Bound: grid.AtMost}))
-	require.Equal(t, result.Unknown, judged(100, 0, runs.Mean, grid.Expectation{Expected: 1e-5}), "a wait may be that rare")
-	require.Equal(t, result.Differs, judged(100, 0, runs.Mean, grid.Expectation{Expected: 1000}))
-	require.Equal(t, result.Agrees, judged(10, 200, runs.SD, grid.Expectation{Expected: 1, Bound: grid.AtMost}))
-	require.Equal(t, result.Unknown, judged(10, 200, runs.Quantile(0.9), grid.Expectation{Expected: 500, Bound: grid.AtLeast}))
-	require.Equal(t, result.Agrees, judged(10, 200, runs.Quantile(0.9), grid.Expectation{Expected: 100, Bound: grid.AtLeast}))
+	require.Equal(t, result.Differs, judged(10, 200, runs.Mean, sweepspec.Expectation{Expected: 10, Bound: sweepspec.AtMost}))
+	require.Equal(t, result.Unknown, judged(100, 0, runs.Mean, sweepspec.Expectation{Expected: 1e-5}), "a wait may be that rare")
+	require.Equal(t, result.Differs, judged(100, 0, runs.Mean, sweepspec.Expectation{Expected: 1000}))
+	require.Equal(t, result.Agrees, judged(10, 200, runs.SD, sweepspec.Expectation{Expected: 1, Bound: sweepspec.AtMost}))
+	require.Equal(t, result.Unknown, judged(10, 200, runs.Quantile(0.9), sweepspec.Expectation{Expected: 500, Bound: sweepspec.AtLeast}))
+	require.Equal(t, result.Agrees, judged(10, 200, runs.Quantile(0.9), sweepspec.Expectation{Expected: 100, Bound: sweepspec.AtLeast}))
 }
 
 // Three short runs with random delays cannot confirm a formula by themselves.
 func TestFormulaThatOnePointConfirmsMayAgreeAtAnother(t *testing.T) {
 	const text = `{protocol: kv, nodes: 1, duration: 3s, clients: 1, seeds: 3, vary: {network.latency: [%s"exponential(10ms)"]},
 expect: [{metric: latency_mean, value: 20ms, within: 5%%}]}`
-	require.Equal(t, []grid.Finding{grid.Undecidable}, expectedFindings(swept(t, fmt.Sprintf(text, ""), Options{})))
-	require.Equal(t, []grid.Finding{grid.Agreed, grid.Agreed}, expectedFindings(swept(t, fmt.Sprintf(text, `"uniform(9999us, 10001us)", `), Options{})))
+	require.Equal(t, []sweepspec.Finding{sweepspec.Undecidable}, expectedFindings(swept(t, fmt.Sprintf(text, ""), Options{})))
+	require.Equal(t, []sweepspec.Finding{sweepspec.Agreed, sweepspec.Agreed}, expectedFindings(swept(t, fmt.Sprintf(text, `"uniform(9999us, 10001us)", `), Options{})))
 }

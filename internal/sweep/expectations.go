@@ -11,7 +11,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/input/document"
 	_ "lightcone/internal/input/formula" // evaluates the formulas of expectations
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/studies/accepted"
 	"lightcone/internal/sweep/runs"
 	"lightcone/internal/text/mismatch"
@@ -36,7 +36,7 @@ func (w *Swept) checkExpectations() error {
 		}
 	}
 	w.shareConfirmations()
-	slices.SortStableFunc(w.Expectations, func(a, b grid.Expectation) int {
+	slices.SortStableFunc(w.Expectations, func(a, b sweepspec.Expectation) int {
 		return cmp.Or(strings.Compare(a.Measure, b.Measure), strings.Compare(a.Statistic, b.Statistic), cmp.Compare(a.Bound, b.Bound))
 	})
 	return nil
@@ -48,7 +48,7 @@ func (w *Swept) checkExpectations() error {
 func (w *Swept) shareConfirmations() {
 	type formula struct {
 		metric, statistic, source string
-		bound                     grid.Bound
+		bound                     sweepspec.Bound
 	}
 	isConfirmed := map[formula]bool{}
 	for _, e := range w.Expectations {
@@ -70,25 +70,25 @@ func (w *Swept) shareConfirmations() {
 }
 
 // fits reports whether the runs of its point are consistent with an expected value that compare has seen.
-func (w *Swept) fits(e grid.Expectation) bool {
+func (w *Swept) fits(e sweepspec.Expectation) bool {
 	statistic, _ := runs.ParseStatistic(e.Statistic)
 	metric, _ := w.Table.Measure(e.Measure)
 	off := e.Within * math.Abs(e.Expected)
 	expected := runs.Range{Low: e.Expected - off, High: e.Expected + off, Error: e.Error}
 	switch e.Bound {
-	case grid.AtMost:
+	case sweepspec.AtMost:
 		expected.Low = math.Inf(-1)
-	case grid.AtLeast:
+	case sweepspec.AtLeast:
 		expected.High = math.Inf(1)
 	}
 	return w.Table.Judge(e.Point, metric, statistic, expected, w.chanceOfEach()) == runs.Upheld
 }
 
 // chanceOfEach returns the significance level of one expectation.
-func (w *Swept) chanceOfEach() float64 { return grid.FalseAlarm / float64(len(w.Expectations)) }
+func (w *Swept) chanceOfEach() float64 { return sweepspec.FalseAlarm / float64(len(w.Expectations)) }
 
 // expected returns the expectations at a point, for the metrics that are kept.
-func (s *Sweep) expected(point int) (list []grid.Expectation, err error) {
+func (s *Sweep) expected(point int) (list []sweepspec.Expectation, err error) {
 	p := s.Point(point)
 	at, err := s.cache.get(s, point)
 	if err != nil {
@@ -138,7 +138,7 @@ func (s *Sweep) keyOutsideStudy() string {
 }
 
 // computed evaluates an entry of the expect section at a point.
-func computed(e *grid.Expect, names map[string]any, point string) (list []grid.Expectation, err error) {
+func computed(e *sweepspec.Expect, names map[string]any, point string) (list []sweepspec.Expectation, err error) {
 	for bound, f := range []document.Formula{e.Value, e.AtMost, e.AtLeast} {
 		if !f.Is() {
 			continue
@@ -147,7 +147,7 @@ func computed(e *grid.Expect, names map[string]any, point string) (list []grid.E
 		if err != nil {
 			return nil, fmt.Errorf("experiments: expect %s = %s at %s: %w", e.Measure, f.Text, point, err)
 		}
-		x := grid.Expectation{Measure: e.Measure, Statistic: e.Statistic, Bound: grid.Bound(bound), Expected: value, Source: f.Text, Because: e.Because}
+		x := sweepspec.Expectation{Measure: e.Measure, Statistic: e.Statistic, Bound: sweepspec.Bound(bound), Expected: value, Source: f.Text, Because: e.Because}
 		if e.Within != nil {
 			x.Within = float64(*e.Within)
 		}
@@ -158,7 +158,7 @@ func computed(e *grid.Expect, names map[string]any, point string) (list []grid.E
 
 // compare estimates an expectation's statistic and tests it against the expected value. The parameter chance is the
 // significance level.
-func (w *Swept) compare(e *grid.Expectation, chance float64) error {
+func (w *Swept) compare(e *sweepspec.Expectation, chance float64) error {
 	if e.Statistic == "" {
 		e.Statistic = runs.Mean.String()
 	}
@@ -177,7 +177,7 @@ func (w *Swept) compare(e *grid.Expectation, chance float64) error {
 	}
 	e.Expected *= scale
 	e.Value = w.Table.Estimate(e.Point, m, statistic, runs.Confidence)
-	e.Agrees = grid.AgreementOf(w.Table, m, statistic, *e, chance)
+	e.Agrees = sweepspec.AgreementOf(w.Table, m, statistic, *e, chance)
 	return nil
 }
 

@@ -13,7 +13,7 @@ import (
 	"lightcone/internal/draw/report"
 	"lightcone/internal/draw/runreport"
 	"lightcone/internal/input/document"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/search/pool"
 	"lightcone/internal/sweep/runs"
 )
@@ -44,19 +44,19 @@ func (w *Swept) figures() (drawn []illustration, missing []string) {
 		}
 	}
 	plots := w.Sweep.Scenario.Plot
-	var goalPlots []grid.PlotSpec
+	var goalPlots []sweepspec.PlotSpec
 	if w.found != nil {
 		add(limitFigureName, w.limitFigure)
 	} else {
 		goalPlots = w.goalPlots()
 		if len(plots) == 0 && len(own) == 0 {
-			plots = grid.PlotsFor(w.Table, w.Expectations, w.names(w.leading()))
+			plots = sweepspec.PlotsFor(w.Table, w.Expectations, w.names(w.leading()))
 		}
 	}
 	for _, p := range goalPlots {
 		add(p.FileName(), func() (*figure.Figure, error) { return w.goalFigure(p) })
 		if len(w.Sweep.Scenario.Plot) == 0 { // a default plot would repeat it without the goal
-			plots = slices.DeleteFunc(plots, func(q grid.PlotSpec) bool { return q.Y == p.Y && q.Kind == p.Kind && q.Statistic == p.Statistic })
+			plots = slices.DeleteFunc(plots, func(q sweepspec.PlotSpec) bool { return q.Y == p.Y && q.Kind == p.Kind && q.Statistic == p.Statistic })
 		}
 	}
 	if f, ok := w.timelineFigure(); ok && len(own) == 0 {
@@ -83,7 +83,7 @@ func (w *Swept) figures() (drawn []illustration, missing []string) {
 
 // Plot draws a plot of a sweep with the given notes. A plot of damage repeats the warning that the setup hides a risk, since its
 // zeros would otherwise be taken for safety once it is pasted alone.
-func Plot(p grid.PlotSpec, t *runs.Table, expected []grid.Expectation, notes []caveats.Note) (*figure.Figure, error) {
+func Plot(p sweepspec.PlotSpec, t *runs.Table, expected []sweepspec.Expectation, notes []caveats.Note) (*figure.Figure, error) {
 	f, err := p.Figure(t, expected)
 	if err != nil || p.NoCaption {
 		return f, err

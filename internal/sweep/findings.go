@@ -9,7 +9,7 @@ import (
 
 	"lightcone/internal/analysis/meter"
 	"lightcone/internal/input/document"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/sweep/effect"
 	"lightcone/internal/sweep/runs"
 	"lightcone/internal/text/prose"
@@ -207,7 +207,7 @@ func (t *telling) ofFactors(effects []effect.Effect) []string {
 
 // protocolFactor returns the factor that varies the protocol, or -1.
 func (w *Swept) protocolFactor() int {
-	return slices.IndexFunc(w.Sweep.Scenario.Vary, func(f grid.Variable) bool {
+	return slices.IndexFunc(w.Sweep.Scenario.Vary, func(f sweepspec.Variable) bool {
 		return slices.ContainsFunc(f.Paths(), func(o document.Override) bool { return o.Path == "protocol" })
 	})
 }

@@ -12,7 +12,7 @@ import (
 
 	"lightcone/experiments/scenario"
 	"lightcone/internal/input/document"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/sweep/runs"
 )
 
@@ -212,7 +212,7 @@ func TestFindingsOfWhatIsMeasured(t *testing.T) {
 // Findings compare the other levels with the baseline.
 func TestFindingsToldAgainstTheBaseline(t *testing.T) {
 	w := sampled(latency, 30, 0.1, []runs.Factor{ofCases("policy", "fixed", "none", "other")}, 10, 20, 20)
-	w.Sweep.Scenario.Baseline = grid.LevelSet{{Factor: "policy", Level: "none"}}
+	w.Sweep.Scenario.Baseline = sweepspec.LevelSet{{Factor: "policy", Level: "none"}}
 	told(t, w, `Latency \(median\) is (19|20)\S* ms with policy=none; .* with policy=fixed: lower by .*; .* with policy=other: no significant difference \(-?.*\)\.`)
 }
 

@@ -9,7 +9,7 @@ import (
 
 	"lightcone/experiments/scenario"
 	"lightcone/internal/input/document"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/sweep/runs"
 )
 
@@ -50,8 +50,8 @@ func TestOnlyDistinctGroupsHaveASpread(t *testing.T) {
 // overProtocols is like sampled, with a first factor that varies the protocol between a and b.
 func overProtocols(others []runs.Factor, means ...float64) *Swept {
 	w := sampled(latency, 10, 0.01, append([]runs.Factor{ofCases("protocol", "a", "b")}, others...), means...)
-	setsProtocol := grid.Setting{Overrides: document.Overrides{{Path: "protocol"}}}
-	w.Sweep.Scenario = &scenario.Scenario{Vary: grid.Vary{{Levels: []grid.Setting{setsProtocol}}}}
+	setsProtocol := sweepspec.Setting{Overrides: document.Overrides{{Path: "protocol"}}}
+	w.Sweep.Scenario = &scenario.Scenario{Vary: sweepspec.Vary{{Levels: []sweepspec.Setting{setsProtocol}}}}
 	return w
 }
 

@@ -14,7 +14,7 @@ import (
 	"lightcone/internal/draw/figure"
 	"lightcone/internal/draw/report"
 	"lightcone/internal/input/document"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/sweep/runs"
 	"lightcone/internal/text/readable"
 	"lightcone/models/reliability"
@@ -213,15 +213,15 @@ func (w *Swept) goalGrid() *report.Grid {
 }
 
 // goalPlots returns a plot for each metric that has a goal.
-func (w *Swept) goalPlots() (plots []grid.PlotSpec) {
+func (w *Swept) goalPlots() (plots []sweepspec.PlotSpec) {
 	for _, g := range w.goals {
 		if len(w.telling(g.metric).points) == 0 { // as for lost writes that no store counts
 			continue
 		}
-		for _, p := range grid.PlotsFor(w.Table, nil, w.names([]int{g.metric})) {
-			p.Name = grid.PlainName("goal " + w.Table.MetricIDs()[p.Y])
+		for _, p := range sweepspec.PlotsFor(w.Table, nil, w.names([]int{g.metric})) {
+			p.Name = sweepspec.PlainName("goal " + w.Table.MetricIDs()[p.Y])
 			p.Kind = "" // the goal is about the mean, which a histogram does not show
-			if !slices.ContainsFunc(plots, func(q grid.PlotSpec) bool { return q.Name == p.Name }) {
+			if !slices.ContainsFunc(plots, func(q sweepspec.PlotSpec) bool { return q.Name == p.Name }) {
 				plots = append(plots, p)
 			}
 		}
@@ -230,9 +230,9 @@ func (w *Swept) goalPlots() (plots []grid.PlotSpec) {
 }
 
 // goalFigure draws a plot with the goals of its metric.
-func (w *Swept) goalFigure(p grid.PlotSpec) (*figure.Figure, error) {
+func (w *Swept) goalFigure(p sweepspec.PlotSpec) (*figure.Figure, error) {
 	var rules []figure.Rule
-	var curves []grid.Expectation
+	var curves []sweepspec.Expectation
 	for _, g := range w.goals {
 		if w.Table.Measures[g.metric].Name != p.Y {
 			continue

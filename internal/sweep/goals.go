@@ -11,7 +11,7 @@ import (
 	"lightcone/internal/analysis/goal"
 	"lightcone/internal/analysis/meter"
 	"lightcone/internal/analysis/metrics"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/sweep/runs"
 	"lightcone/internal/text/readable"
 	"lightcone/sim/measure"
@@ -202,17 +202,17 @@ func (w *Swept) isBeyondSeeds(g sweptGoal, point int, e runs.Estimate) bool {
 }
 
 // expectationOf returns a goal at a point as a bound of the expect section.
-func (w *Swept) expectationOf(g sweptGoal, point int) grid.Expectation {
-	x := grid.Expectation{Point: point, Measure: w.Table.Measures[g.metric].Name, Bound: grid.AtLeast, Expected: g.bounds[point].Limit}
+func (w *Swept) expectationOf(g sweptGoal, point int) sweepspec.Expectation {
+	x := sweepspec.Expectation{Point: point, Measure: w.Table.Measures[g.metric].Name, Bound: sweepspec.AtLeast, Expected: g.bounds[point].Limit}
 	if g.bounds[point].Upper {
-		x.Bound = grid.AtMost
+		x.Bound = sweepspec.AtMost
 	}
 	return x
 }
 
 // judgment decides a goal, given its comparison as an expectation. An expectation agrees if the runs do not refute it,
 // and saw enough to do so. A goal needs that too, but the runs must also rule out the other side of the bound.
-func (w *Swept) judgment(x grid.Expectation, metric int, b goal.Bound) goal.Judgment {
+func (w *Swept) judgment(x sweepspec.Expectation, metric int, b goal.Bound) goal.Judgment {
 	e := x.Value
 	low, high := e.Low, e.High
 	if e.Above && (e.TooShort || e.Reason == runs.ReasonNoEvent) { // the value is a lower confidence bound

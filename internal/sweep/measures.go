@@ -8,7 +8,7 @@ import (
 
 	"lightcone/internal/draw/report"
 	"lightcone/internal/input/document"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/sweep/runs"
 	"lightcone/internal/text/readable"
 )
@@ -92,8 +92,8 @@ const expectedAbout = "A measured value differs from the expected one if they ar
 	"An expectation cannot be told if the runs saw too few events to refute it. " +
 	"A difference that the scenario declares, with a reason, counts as expected; if it does not appear, the table says so."
 
-func (w *Swept) expectedGrid(list []grid.Expectation, unit document.Unit) *report.Grid {
-	explained := slices.ContainsFunc(list, func(e grid.Expectation) bool { return e.Because != "" })
+func (w *Swept) expectedGrid(list []sweepspec.Expectation, unit document.Unit) *report.Grid {
+	explained := slices.ContainsFunc(list, func(e sweepspec.Expectation) bool { return e.Because != "" })
 	g := &report.Grid{Columns: append(w.factorColumns(), report.Column{Name: "n", Numeric: true}, report.Column{Name: "measured", Numeric: true},
 		report.Column{Name: intervalHeading, Numeric: true}, report.Column{Name: "expected", Numeric: true}, report.Column{Name: "finding"}, report.Column{Name: "source"})}
 	if explained {
@@ -102,7 +102,7 @@ func (w *Swept) expectedGrid(list []grid.Expectation, unit document.Unit) *repor
 	for _, e := range list {
 		expected := e.Bound.String() + unit.Number(&e.Expected)
 		if e.Within > 0 {
-			expected += " within " + grid.Percent(e.Within).String()
+			expected += " within " + sweepspec.Percent(e.Within).String()
 		}
 		if e.Error > 0 {
 			expected += " ± " + report.Number(readable.Round(e.Error*unit.Scale, 2))
@@ -118,11 +118,11 @@ func (w *Swept) expectedGrid(list []grid.Expectation, unit document.Unit) *repor
 	return g
 }
 
-func markOf(f grid.Finding) report.Mark {
+func markOf(f sweepspec.Finding) report.Mark {
 	switch f {
-	case grid.Agreed, grid.Explained:
+	case sweepspec.Agreed, sweepspec.Explained:
 		return report.Good
-	case grid.Undecidable:
+	case sweepspec.Undecidable:
 		return report.Doubt
 	}
 	return report.Bad
@@ -140,7 +140,7 @@ func (w *Swept) measuredAbout() string {
 	text := "Each row estimates the mean at a point from all its runs, with a 95 % confidence interval that allows for skew and for rare events. " +
 		"A ratio is the sum of its numerators over the sum of its denominators, and a pooled percentile comes from the samples of all runs. " +
 		"The columns after the interval describe the runs' own values, whose average can be far from such an estimate."
-	if slices.ContainsFunc(w.Sweep.Scenario.Plot, func(p grid.PlotSpec) bool { return p.Kind == "cdf" || p.Kind == "ccdf" }) {
+	if slices.ContainsFunc(w.Sweep.Scenario.Plot, func(p sweepspec.PlotSpec) bool { return p.Kind == "cdf" || p.Kind == "ccdf" }) {
 		text += " A confidence band around a distribution is that of Dvoretzky, Kiefer and Wolfowitz."
 	}
 	if slices.ContainsFunc(w.Table.Rows, func(r runs.Row) bool { return r.Random }) {

@@ -7,7 +7,7 @@ import (
 
 	"lightcone/experiments/scenario"
 	"lightcone/internal/input/document"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/sweep/runs"
 )
 
@@ -75,7 +75,7 @@ func From(s *scenario.Scenario, study scenario.Study, o Options) (*Sweep, error)
 func Of(s *scenario.Scenario, study scenario.Study) (*Sweep, error) {
 	w := &Sweep{Scenario: s, Study: study, Factors: s.Vary.Factors()}
 	n := s.Vary.Size()
-	if n > grid.MaxPoints {
+	if n > sweepspec.MaxPoints {
 		return nil, w.tooLarge(n)
 	}
 	if err := w.tabular(); err != nil {

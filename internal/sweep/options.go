@@ -11,8 +11,8 @@ import (
 	"lightcone/internal/analysis/limit"
 	"lightcone/internal/analysis/metrics"
 	"lightcone/internal/input/document"
-	"lightcone/internal/input/grid"
-	"lightcone/internal/input/grid/level"
+	"lightcone/internal/input/sweepspec"
+	"lightcone/internal/input/sweepspec/level"
 	"lightcone/internal/setup/precedence"
 	"lightcone/internal/text/prose"
 )
@@ -80,7 +80,7 @@ func (o Options) LoneRange() string {
 
 // varying converts key=a,b,c to an override of the vary section. Commas inside brackets or quotes do not separate
 // levels. With goals, a lone range a..b is searched; otherwise it is one level, a distribution.
-func varying(existing grid.Vary, text string, hasGoals bool) (string, error) {
+func varying(existing sweepspec.Vary, text string, hasGoals bool) (string, error) {
 	name, levels, ok := document.CutPath(text, '=')
 	levels = strings.TrimSpace(levels)
 	if !ok || name == "" || levels == "" {
@@ -103,7 +103,7 @@ func varying(existing grid.Vary, text string, hasGoals bool) (string, error) {
 		}
 		list.Items = append(list.Items, v)
 	}
-	i := slices.IndexFunc(existing, func(f grid.Variable) bool { return f.Name == name && f.Cases })
+	i := slices.IndexFunc(existing, func(f sweepspec.Variable) bool { return f.Name == name && f.Cases })
 	if i < 0 {
 		return set + list.Flow(), nil
 	}
@@ -136,7 +136,7 @@ func splitLevels(text string) (levels []string) {
 }
 
 // someCases returns the YAML for the sweep variable f, restricted to the named cases.
-func someCases(f grid.Variable, names []*document.Value) (string, error) {
+func someCases(f sweepspec.Variable, names []*document.Value) (string, error) {
 	var known, cases []string
 	for _, s := range f.Levels {
 		known = append(known, s.Label)

@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/sweep/runs"
 	"lightcone/internal/testkit/long"
 	"lightcone/protocols/detector"
@@ -84,9 +84,9 @@ expect:
   - {measure: 'latency, median', at-most: 100}
   - {measure: 'latency, median', value: 300}
 `, Options{})
-	got := map[string]grid.Finding{}
+	got := map[string]sweepspec.Finding{}
 	for _, e := range w.Expectations {
 		got[e.Bound.String()+e.Source] = e.Finding()
 	}
-	require.Equal(t, map[string]grid.Finding{"at most 400": grid.Undecidable, "at least 200": grid.Agreed, "at least 400": grid.Undecidable, "at most 100": grid.Contrary, "300": grid.Undecidable}, got)
+	require.Equal(t, map[string]sweepspec.Finding{"at most 400": sweepspec.Undecidable, "at least 200": sweepspec.Agreed, "at least 400": sweepspec.Undecidable, "at most 100": sweepspec.Contrary, "300": sweepspec.Undecidable}, got)
 }

@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/testkit/long"
 )
 
@@ -41,7 +41,7 @@ expect:
   - {measure: mean time to failure, value: 3600}
   - {measure: mean time to repair, value: 60}
 `, Options{})
-	require.Equal(t, []grid.Finding{grid.Agreed, grid.Agreed}, expectedFindings(w))
+	require.Equal(t, []sweepspec.Finding{sweepspec.Agreed, sweepspec.Agreed}, expectedFindings(w))
 	e := w.Expectations[0].Value
 	require.Equal(t, 1500, e.N, "runs without a failure count for their time")
 	require.True(t, e.Low < 3600 && 3600 < e.High, "%+v", e)

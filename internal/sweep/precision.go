@@ -5,7 +5,7 @@ import (
 	"math"
 
 	"lightcone/internal/input/document"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/stats/quorumloss"
 	"lightcone/internal/sweep/runs"
 	"lightcone/internal/text/readable"
@@ -35,7 +35,7 @@ func (s *Sweep) need(point int, records [][]byte) int {
 }
 
 // enough reports whether the records of a point give the requested precision.
-func enough(seeds *grid.Seeds, texts [][]byte, risk quorumloss.Risk) bool {
+func enough(seeds *sweepspec.Seeds, texts [][]byte, risk quorumloss.Risk) bool {
 	var records []record
 	for _, text := range texts {
 		r, err := parseRecord(text)
@@ -87,7 +87,7 @@ func tableOf(ref string, records []record) *runs.Table {
 const fewestToStop = 20
 
 // shortfall says why a metric's mean at a point lacks the requested precision. It returns "" if it has it.
-func shortfall(seeds *grid.Seeds, t *runs.Table, point, metric int) string {
+func shortfall(seeds *sweepspec.Seeds, t *runs.Table, point, metric int) string {
 	e := t.Estimate(point, metric, runs.Mean, runs.Confidence)
 	width := (e.High - e.Low) / 2 / math.Abs(e.Value)
 	switch {
@@ -107,7 +107,7 @@ func shortfall(seeds *grid.Seeds, t *runs.Table, point, metric int) string {
 	case !e.Known():
 		return "the mean has no confidence interval"
 	case e.Low < e.High && !(width <= float64(seeds.Precision)):
-		percent := grid.Percent(readable.Round(width, 3))
+		percent := sweepspec.Percent(readable.Round(width, 3))
 		return fmt.Sprintf("the half-width of the confidence interval is %s of the mean", percent)
 	}
 	return ""

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"math"
 
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/sweep/runs"
 	"lightcone/models/reliability"
 	"lightcone/sim/measure"
@@ -14,7 +14,7 @@ import (
 const rareEventsRevision = 4
 
 // wasPrecise is the stopping rule of the earlier revisions. Their shards merge only if it finds them complete.
-func wasPrecise(seeds *grid.Seeds, records []record) bool {
+func wasPrecise(seeds *sweepspec.Seeds, records []record) bool {
 	var values, parts, wholes []float64
 	var latency *runs.Table // for a metric in milliseconds, whose confidence interval needs a table
 	for _, r := range records {

@@ -10,7 +10,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/draw/report"
 	"lightcone/internal/input/document"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/sweep/runs"
 	"lightcone/internal/text/quote"
 	"lightcone/sim"
@@ -62,12 +62,12 @@ func isUndecided(c runs.SummaryCount) bool { return c.Verdict == sim.Undecided.S
 // verdict returns a sentence that says how many expected values agree with the measurements, how many differ, and so
 // on.
 func (w *Swept) verdict() string {
-	count := map[grid.Finding]int{}
+	count := map[sweepspec.Finding]int{}
 	for _, e := range w.Expectations {
 		count[e.Finding()]++
 	}
 	var parts []string
-	for f := grid.Agreed; f <= grid.Contrary; f++ {
+	for f := sweepspec.Agreed; f <= sweepspec.Contrary; f++ {
 		if count[f] > 0 {
 			parts = append(parts, fmt.Sprintf("%d %s", count[f], findingsOf(f, count[f])))
 		}
@@ -76,12 +76,12 @@ func (w *Swept) verdict() string {
 }
 
 // findingsOf returns the text of f with its verb in the singular or plural ("agrees" or "agree") to match n.
-func findingsOf(f grid.Finding, n int) string {
-	plurals := map[grid.Finding]string{
-		grid.Agreed:    "agree",
-		grid.Explained: "differ as explained",
-		grid.Unshown:   "agree, though declared to differ",
-		grid.Contrary:  "differ",
+func findingsOf(f sweepspec.Finding, n int) string {
+	plurals := map[sweepspec.Finding]string{
+		sweepspec.Agreed:    "agree",
+		sweepspec.Explained: "differ as explained",
+		sweepspec.Unshown:   "agree, though declared to differ",
+		sweepspec.Contrary:  "differ",
 	}
 	if plural, ok := plurals[f]; ok && n != 1 {
 		return plural
@@ -92,7 +92,7 @@ func findingsOf(f grid.Finding, n int) string {
 // AsExpected reports whether every expectation that could be decided came out as declared.
 func (w *Swept) AsExpected() bool {
 	for _, e := range w.Expectations {
-		if f := e.Finding(); !f.AsExpected() && f != grid.Undecidable {
+		if f := e.Finding(); !f.AsExpected() && f != sweepspec.Undecidable {
 			return false
 		}
 	}

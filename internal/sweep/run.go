@@ -16,7 +16,7 @@ import (
 	"lightcone/internal/analysis/meter"
 	"lightcone/internal/analysis/metrics"
 	"lightcone/internal/input/document"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/sweep/batch"
 	"lightcone/internal/sweep/runs"
 	"lightcone/sim/measure"
@@ -221,7 +221,7 @@ func (s *Sweep) pointsToSearch() []int {
 	decidesMetrics := func(o document.Override) bool {
 		return slices.Contains([]string{"protocol", "until", "availability", "clients"}, o.Path)
 	}
-	if slices.ContainsFunc(s.Scenario.Vary, func(f grid.Variable) bool { return slices.ContainsFunc(f.Paths(), decidesMetrics) }) {
+	if slices.ContainsFunc(s.Scenario.Vary, func(f sweepspec.Variable) bool { return slices.ContainsFunc(f.Paths(), decidesMetrics) }) {
 		first := slices.Clone(points)
 		for point := range last {
 			if !slices.Contains(first, point) {

@@ -8,7 +8,7 @@ import (
 
 	"lightcone/internal/analysis/limit"
 	"lightcone/internal/input/document"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/sweep/batch"
 )
 
@@ -20,7 +20,7 @@ type search struct {
 	sweep  *Sweep
 	factor int
 	span   limit.Range
-	others grid.Vary // the other factors, whose points are the series
+	others sweepspec.Vary // the other factors, whose points are the series
 
 	lock   sync.Mutex // guards series, since runs are looked up while the next round is planned
 	series []*series

@@ -7,7 +7,7 @@ import (
 	"lightcone/internal/analysis/goal"
 	"lightcone/internal/analysis/limit"
 	"lightcone/internal/draw/figure"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 )
 
 // limitFigureName is the base name of the plot of a search.
@@ -37,9 +37,9 @@ func (w *Swept) limitFigure() (*figure.Figure, error) {
 	var undrawn error
 	for i, e := range h.series[:shown] {
 		for _, metric := range metrics {
-			p := grid.PlotSpec{X: w.found.Key, Y: metric, Kind: "points"}
+			p := sweepspec.PlotSpec{X: w.found.Key, Y: metric, Kind: "points"}
 			for f, l := range e.levels {
-				p.Where = append(p.Where, grid.FactorLevel{Factor: h.others[f].Name, Level: h.others[f].Levels[l].Label})
+				p.Where = append(p.Where, sweepspec.FactorLevel{Factor: h.others[f].Name, Level: h.others[f].Levels[l].Label})
 			}
 			panel, err := w.limitPanel(p, h.span, w.found.Series[i])
 			if err != nil { // as for a metric that the series lacks
@@ -56,7 +56,7 @@ func (w *Swept) limitFigure() (*figure.Figure, error) {
 }
 
 // limitPanel draws the plot of a goal in one series, above the windows of the series.
-func (w *Swept) limitPanel(p grid.PlotSpec, span limit.Range, l limit.Limit) (figure.Panel, error) {
+func (w *Swept) limitPanel(p sweepspec.PlotSpec, span limit.Range, l limit.Limit) (figure.Panel, error) {
 	f, err := w.goalFigure(p)
 	if err != nil {
 		return figure.Panel{}, err

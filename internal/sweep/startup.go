@@ -3,7 +3,7 @@ package sweep
 import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/analysis/meter"
-	"lightcone/internal/systems/services"
+	"lightcone/internal/services"
 	"lightcone/models/reliability"
 	"lightcone/sim"
 	"lightcone/sim/check"

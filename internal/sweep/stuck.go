@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"lightcone/experiments/scenario"
-	"lightcone/internal/systems/services"
-	"lightcone/internal/systems/services/findings"
-	model "lightcone/internal/systems/services/model"
+	"lightcone/internal/services"
+	"lightcone/internal/services/findings"
+	model "lightcone/internal/services/model"
 )
 
 // whyStuck explains why a system of services has not recovered after its faults ended. It returns "" for any other run.

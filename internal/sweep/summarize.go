@@ -6,7 +6,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/analysis/caveats"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/sweep/runs"
 )
 
@@ -64,7 +64,7 @@ func (w *Swept) Summary(files []string) *Summary {
 	return sum
 }
 
-func (w *Swept) summaryExpectation(e grid.Expectation) SummaryExpectation {
+func (w *Swept) summaryExpectation(e sweepspec.Expectation) SummaryExpectation {
 	x := SummaryExpectation{Point: w.Sweep.Point(e.Point).Label, Measure: e.Measure, Unit: w.UnitOf(e.Measure), Statistic: e.Statistic, Measured: e.Value.JSON(),
 		Bound: e.Bound.String(), Expected: result.Known(e.Expected), Error: e.Error, Within: e.Within, Finding: e.Finding().String(), Source: e.Source, Because: e.Because}
 	if e.Agrees != result.Unknown {

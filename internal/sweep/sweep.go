@@ -14,7 +14,7 @@ import (
 	"lightcone/internal/analysis/limit"
 	"lightcone/internal/analysis/unmodeled"
 	"lightcone/internal/draw/figure"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/sweep/runs"
 )
 
@@ -78,7 +78,7 @@ type Study interface {
 	scenario.Study
 	// Expect returns the expectations at a point, in addition to those in the expect section. It sets only Point,
 	// Measure, Statistic, Expected, Error, Source and Because. An empty Statistic means the mean.
-	Expect(s *Sweep, p grid.Point) ([]grid.Expectation, error)
+	Expect(s *Sweep, p sweepspec.Point) ([]sweepspec.Expectation, error)
 	// Figures returns plots in addition to those in the plot section.
 	Figures(r *Swept) ([]Figure, error)
 }
@@ -134,7 +134,7 @@ func (s *Sweep) Population() int {
 }
 
 // Point returns the i-th point of the grid. The first factor varies slowest.
-func (s *Sweep) Point(i int) grid.Point {
+func (s *Sweep) Point(i int) sweepspec.Point {
 	if s.listed == nil {
 		return s.Scenario.Vary.Point(i)
 	}
@@ -155,7 +155,7 @@ func (s *Sweep) size() int {
 }
 
 // At returns the scenario of a point.
-func (s *Sweep) At(p grid.Point) (*scenario.Scenario, error) {
+func (s *Sweep) At(p sweepspec.Point) (*scenario.Scenario, error) {
 	at, err := s.Scenario.At(p)
 	if err != nil || !s.programs.fromPlan {
 		return at, err
@@ -164,14 +164,14 @@ func (s *Sweep) At(p grid.Point) (*scenario.Scenario, error) {
 }
 
 // Seeds returns the scenario's seeds, or the default.
-func (s *Sweep) Seeds() *grid.Seeds {
+func (s *Sweep) Seeds() *sweepspec.Seeds {
 	switch {
 	case s.Scenario.Seeds != nil:
 		return s.Scenario.Seeds
 	case s.Scenario.Vary.Searched() >= 0:
-		return &grid.Seeds{First: 1, Count: limit.DefaultSeeds}
+		return &sweepspec.Seeds{First: 1, Count: limit.DefaultSeeds}
 	}
-	return &grid.Seeds{First: 1, Count: grid.DefaultSeeds}
+	return &sweepspec.Seeds{First: 1, Count: sweepspec.DefaultSeeds}
 }
 
 // wanted returns the names or ids of the metrics to keep: all that the scenario refers to. It returns nil, which means
@@ -193,7 +193,7 @@ func (s *Sweep) tooLarge(n int) error {
 	if n == math.MaxInt64 {
 		size = "more than " + size
 	}
-	return fmt.Errorf("experiments: the grid of %s has %s points (%s), want at most %d", s.Scenario.Name, size, strings.Join(of, " x "), grid.MaxPoints)
+	return fmt.Errorf("experiments: the grid of %s has %s points (%s), want at most %d", s.Scenario.Name, size, strings.Join(of, " x "), sweepspec.MaxPoints)
 }
 
 // scenarioCache caches the scenarios of recent points, since each point is run many times.
@@ -250,7 +250,7 @@ func (c *scenarioCache) get(s *Sweep, point int) (*scenario.Scenario, error) {
 type Swept struct {
 	Sweep        *Sweep
 	Table        *runs.Table
-	Expectations []grid.Expectation
+	Expectations []sweepspec.Expectation
 	Failures     []Failure     // the first few failed runs at each point
 	Repros       []result.File // one for each of Failures
 	Saved        *Summary      // the contents of summary.json; nil until ResultFiles is called

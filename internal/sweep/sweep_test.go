@@ -18,7 +18,7 @@ import (
 	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/analysis/meter"
 	"lightcone/internal/input/document"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/sweep/batch"
 	"lightcone/internal/sweep/runs"
 	"lightcone/internal/testkit/long"
@@ -120,7 +120,7 @@ func TestRanges(t *testing.T) {
 		d := &document.Decoder{}
 		v, problems := document.Parse("a.yaml", []byte(text))
 		require.Empty(t, problems)
-		f := grid.Variable{Name: "nodes", Key: &document.Key{Name: "nodes", Value: v, Src: v.Src, Line: 1, Column: 1}}
+		f := sweepspec.Variable{Name: "nodes", Key: &document.Key{Name: "nodes", Value: v, Src: v.Src, Line: 1, Column: 1}}
 		f.Fill(d, v, "$.vary.nodes")
 		require.Empty(t, d.Problems, text)
 		var labels []string

@@ -7,14 +7,14 @@ import (
 
 	"lightcone/experiments/scenario"
 	"lightcone/internal/input/document"
-	"lightcone/internal/input/grid"
-	"lightcone/internal/input/grid/level"
+	"lightcone/internal/input/sweepspec"
+	"lightcone/internal/input/sweepspec/level"
 )
 
 // AsWritten evaluates the expect section for a single run of a scenario, with nothing varied. Each factor takes the
 // scenario's own value, or the case that the scenario matches. Expectations that need any other factor, or cannot be
 // evaluated, are omitted.
-func AsWritten(s *scenario.Scenario) (list []grid.Expectation) {
+func AsWritten(s *scenario.Scenario) (list []sweepspec.Expectation) {
 	names, levels := s.Names(), map[string]string{}
 	source, err := s.Anew()
 	if err != nil {
@@ -27,7 +27,7 @@ func AsWritten(s *scenario.Scenario) (list []grid.Expectation) {
 		}
 	}
 	for i := range s.Expect {
-		if e := &s.Expect[i]; !slices.ContainsFunc(e.Where, func(l grid.FactorLevel) bool { return !level.Same(levels[l.Factor], l.Level) }) {
+		if e := &s.Expect[i]; !slices.ContainsFunc(e.Where, func(l sweepspec.FactorLevel) bool { return !level.Same(levels[l.Factor], l.Level) }) {
 			more, _ := computed(e, names, s.Name) // a sweep reports the error
 			list = append(list, more...)
 		}
@@ -38,7 +38,7 @@ func AsWritten(s *scenario.Scenario) (list []grid.Expectation) {
 // ownLevel returns the value that the varied parameter f has in the unswept scenario own, or nil if it has none. If f
 // has named cases, the result is the case that, applied to source, gives the same values as own at every path that f
 // sets.
-func ownLevel(f grid.Variable, own, source *document.Value) *document.Value {
+func ownLevel(f sweepspec.Variable, own, source *document.Value) *document.Value {
 	if !f.Cases {
 		return own.Reach(f.Paths()[0].Steps)
 	}

@@ -6,7 +6,7 @@ package main
 import (
 	"slices"
 
-	"lightcone/internal/systems/services"
+	"lightcone/internal/services"
 	"lightcone/internal/web/engine"
 	"lightcone/protocols"
 	"lightcone/protocols/classics"

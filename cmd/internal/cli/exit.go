@@ -3,8 +3,8 @@ package cli
 import (
 	"os"
 
-	"lightcone/internal/systems/maelstrom"
-	"lightcone/internal/systems/programs"
+	"lightcone/internal/realcode/maelstrom"
+	"lightcone/internal/realcode/programs"
 	"lightcone/sim"
 )
 

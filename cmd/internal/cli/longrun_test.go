@@ -9,9 +9,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/cmd/internal/commands/stress/deployment"
 	"lightcone/experiments"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/deployment"
 	"lightcone/internal/sweep"
 	"lightcone/internal/sweep/batch"
 	"lightcone/sim"

@@ -164,7 +164,7 @@ func TestShownFileKeepsItsShortFormsAndItsRun(t *testing.T) {
 }
 
 func TestShowPrintsAScenarioOfPrograms(t *testing.T) {
-	o := invoke("show", "../../../internal/systems/programs/testdata/assertions", "--duration", "2s")
+	o := invoke("show", "../../../internal/realcode/programs/testdata/assertions", "--duration", "2s")
 	require.Zero(t, o.code, o.stderr)
 	assert.Contains(t, o.stdout, "duration: 2s")
 }

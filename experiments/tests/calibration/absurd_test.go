@@ -13,7 +13,7 @@ import (
 	"gonum.org/v1/gonum/stat/distuv"
 
 	"lightcone/experiments/result"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/sweep/runs"
 	"lightcone/internal/testkit/tier"
 	"lightcone/sim/measure"
@@ -60,13 +60,13 @@ func (m drawnMetric) trueStatistics(r *rand.Rand) map[runs.Statistic]float64 {
 }
 
 // agreement judges an expectation as the only one of a sweep.
-func (m drawnMetric) agreement(values []float64, isRandom bool, s runs.Statistic, e grid.Expectation) result.Agreement {
+func (m drawnMetric) agreement(values []float64, isRandom bool, s runs.Statistic, e sweepspec.Expectation) result.Agreement {
 	t := &runs.Table{Points: [][]int{{}}, Measures: []runs.Measure{{Name: "x"}}, Kinds: []measure.Kind{m.kind}}
 	for i, x := range values {
 		t.Rows = append(t.Rows, runs.Row{Seed: uint64(i), Digest: fmt.Sprint(i), Values: []float64{x}, Random: isRandom})
 	}
 	e.Value = t.Estimate(0, 0, s, runs.Confidence)
-	return grid.AgreementOf(t, 0, s, e, grid.FalseAlarm)
+	return sweepspec.AgreementOf(t, 0, s, e, sweepspec.FalseAlarm)
 }
 
 func TestAbsurdExpectationsNeverAgree(t *testing.T) {
@@ -85,8 +85,8 @@ func TestAbsurdExpectationsNeverAgree(t *testing.T) {
 				values[i] = m.draw(r)
 			}
 			about := fmt.Sprintf("%v of %s is %v; random %v; runs %.4g", s, m.name, truth, isRandom, values[:min(len(values), 10)])
-			absurd := []grid.Expectation{
-				{Expected: 10 * truth}, {Expected: truth / 10}, {Expected: 10 * truth, Bound: grid.AtLeast}, {Expected: truth / 10, Bound: grid.AtMost},
+			absurd := []sweepspec.Expectation{
+				{Expected: 10 * truth}, {Expected: truth / 10}, {Expected: 10 * truth, Bound: sweepspec.AtLeast}, {Expected: truth / 10, Bound: sweepspec.AtMost},
 			}
 			if truth == 0 {
 				continue
@@ -96,12 +96,12 @@ func TestAbsurdExpectationsNeverAgree(t *testing.T) {
 			}
 			if len(values) == 200 && (s == runs.Mean || s == runs.Median) && m.name != "coin" {
 				trueOnes++
-				if m.agreement(values, isRandom, s, grid.Expectation{Expected: truth}) == result.Agrees {
+				if m.agreement(values, isRandom, s, sweepspec.Expectation{Expected: truth}) == result.Agrees {
 					confirmed++
 				}
 			}
 
-			e := grid.Expectation{Expected: truth * math.Exp(r.NormFloat64()/2), Bound: grid.Bound(r.IntN(3))}
+			e := sweepspec.Expectation{Expected: truth * math.Exp(r.NormFloat64()/2), Bound: sweepspec.Bound(r.IntN(3))}
 			verdict := m.agreement(values, isRandom, s, e)
 			noisy := slices.Clone(values)
 			scaled := slices.Clone(values)

@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"lightcone/experiments/result"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/sweep/runs"
 	"lightcone/internal/testkit/long"
 	"lightcone/internal/testkit/tier"
@@ -66,9 +66,9 @@ func (m burstModel) table(r *rand.Rand, bursts float64) *runs.Table {
 
 // mayMeet reports whether the runs confirm an upper bound. A goal is met only if they do.
 func mayMeet(t *runs.Table, bound float64) bool {
-	e := grid.Expectation{Value: t.Estimate(0, 0, runs.Mean, runs.Confidence), Bound: grid.AtMost, Expected: bound}
+	e := sweepspec.Expectation{Value: t.Estimate(0, 0, runs.Mean, runs.Confidence), Bound: sweepspec.AtMost, Expected: bound}
 	isOutside := e.Value.Value > bound || e.Value.High > bound
-	return !isOutside && grid.AgreementOf(t, 0, runs.Mean, e, 1-runs.Confidence) == result.Agrees
+	return !isOutside && sweepspec.AgreementOf(t, 0, runs.Mean, e, 1-runs.Confidence) == result.Agrees
 }
 
 func TestBoundsOnRareSharesAllowForLargerBursts(t *testing.T) {

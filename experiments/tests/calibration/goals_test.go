@@ -11,7 +11,7 @@ import (
 
 	"lightcone/experiments"
 	"lightcone/internal/analysis/goal"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/sweep"
 	"lightcone/internal/sweep/batch"
 	"lightcone/internal/testkit/tier"
@@ -75,8 +75,8 @@ func countMet(t *testing.T, scenario string, goals []string, sweeps int) []int {
 	met := make([]int, len(goals))
 	for i := range sweeps {
 		records := make(batch.Records, 1)
-		for seed := range grid.DefaultSeeds {
-			record, err := task.Run(batch.Job{Replication: tier.Offset() + i*grid.DefaultSeeds + seed})
+		for seed := range sweepspec.DefaultSeeds {
+			record, err := task.Run(batch.Job{Replication: tier.Offset() + i*sweepspec.DefaultSeeds + seed})
 			require.NoError(t, err)
 			records[0] = append(records[0], record)
 		}

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"lightcone/internal/input/document"
-	"lightcone/internal/input/grid/level"
+	"lightcone/internal/input/sweepspec/level"
 	"lightcone/internal/text/prose"
 )
 

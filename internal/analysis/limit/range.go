@@ -8,7 +8,7 @@ import (
 
 	"lightcone/internal/input/amount"
 	"lightcone/internal/input/document"
-	"lightcone/internal/input/grid/level"
+	"lightcone/internal/input/sweepspec/level"
 	"lightcone/models/dist"
 )
 

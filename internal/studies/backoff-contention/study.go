@@ -9,7 +9,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/analysis/meter"
 	"lightcone/internal/draw/figure"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/studies"
 	"lightcone/internal/sweep"
 	"lightcone/models/dist"
@@ -45,12 +45,12 @@ const (
 
 // expect returns the means of contention.Race, if that model covers the scenario. It uses the reference means where
 // they exist, with a tolerance of 1 % for calls and 2 % for time, and otherwise runs the model.
-func expect(_ *sweep.Sweep, _ grid.Point, at *scenario.Scenario) ([]grid.Expectation, error) {
+func expect(_ *sweep.Sweep, _ sweepspec.Point, at *scenario.Scenario) ([]sweepspec.Expectation, error) {
 	race, ok := raceOf(at)
 	if !ok {
 		return nil, nil
 	}
-	ended, calls := grid.Expectation{Measure: completionName}, grid.Expectation{Measure: callsName}
+	ended, calls := sweepspec.Expectation{Measure: completionName}, sweepspec.Expectation{Measure: callsName}
 	ended.Source = "Brooker's model, 1000 runs of another program"
 	for _, k := range contention.Brooker() {
 		if k.Policy == race.Policy && k.Clients == race.Clients && race.Base == 5 && race.Cap == 2000 && at.Network.Latency.Dist == (dist.Normal{Mean: 10e6, SD: 2e6}) {
@@ -72,7 +72,7 @@ func expect(_ *sweep.Sweep, _ grid.Point, at *scenario.Scenario) ([]grid.Expecta
 		calls.Expected, calls.Error = meanError(&made)
 	}
 	calls.Source = ended.Source
-	return []grid.Expectation{ended, calls}, nil
+	return []sweepspec.Expectation{ended, calls}, nil
 }
 
 // meanError returns the mean of a sample and its standard error.

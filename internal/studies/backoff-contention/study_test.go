@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/studies"
 	"lightcone/internal/sweep"
 	"lightcone/internal/sweep/batch"
@@ -21,7 +21,7 @@ var (
 
 // The study applies the model only to scenarios that it fully covers.
 func TestContentionIsNotVacuous(t *testing.T) {
-	expected := func(sets ...string) []grid.Expectation {
+	expected := func(sets ...string) []sweepspec.Expectation {
 		s, err := sweep.New(catalog, "backoff-contention", sweep.Options{Set: sets})
 		require.NoError(t, err)
 		list, err := study.(sweep.Study).Expect(s, s.Point(0))

@@ -10,7 +10,7 @@ import (
 
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/setup/periodic"
 	"lightcone/internal/studies"
 	"lightcone/internal/studies/detectors"
@@ -60,7 +60,7 @@ func watch(p *scenario.Plan) (*scenario.Analysis, error) {
 }
 
 // expect returns the closed-form values for the detector at one point of the sweep.
-func expect(_ *sweep.Sweep, _ grid.Point, at *scenario.Scenario) ([]grid.Expectation, error) {
+func expect(_ *sweep.Sweep, _ sweepspec.Point, at *scenario.Scenario) ([]sweepspec.Expectation, error) {
 	params, ok := at.Params.(*detector.Params)
 	if !ok {
 		return nil, errors.New("want protocol detector")
@@ -74,18 +74,18 @@ func expect(_ *sweep.Sweep, _ grid.Point, at *scenario.Scenario) ([]grid.Expecta
 	if params.Phase == periodic.Random { // the form counts periods that all members share
 		return nil, nil
 	}
-	return []grid.Expectation{{Measure: firstDetectionName, Expected: detector.FirstDetection(at.NodeCount()), Source: "1/(1-(1-1/m)^m), for m other members"}}, nil
+	return []sweepspec.Expectation{{Measure: firstDetectionName, Expected: detector.FirstDetection(at.NodeCount()), Source: "1/(1-(1-1/m)^m), for m other members"}}, nil
 }
 
 // freshnessForm returns the closed-form values for NFD-S.
-func freshnessForm(s *scenario.Scenario, p *detector.Params) ([]grid.Expectation, error) {
+func freshnessForm(s *scenario.Scenario, p *detector.Params) ([]sweepspec.Expectation, error) {
 	b, err := detectors.NewBench(s)
 	if err != nil {
 		return nil, err
 	}
 	q := b.Link.NFDS(p.Interval, p.Delta)
 	const source = "Chen, Toueg and Aguilera, theorem 5"
-	return []grid.Expectation{
+	return []sweepspec.Expectation{
 		{Measure: mistakeRateName, Expected: 1 / q.Recurrence, Source: source},
 		{Measure: "mistake duration", Expected: q.Mistake, Source: source},
 		{Measure: "query accuracy", Expected: q.Accuracy, Source: source},
@@ -96,7 +96,7 @@ func freshnessForm(s *scenario.Scenario, p *detector.Params) ([]grid.Expectation
 // between two heartbeats, so on average the last heartbeat was sent half an interval earlier. For phi-accrual with
 // aligned timers, the crash happens as the last heartbeat arrives, and the detector assumes normally distributed intervals with the
 // heartbeat interval as their mean and its minimum standard deviation. That result is exact to the nanosecond.
-func constantForms(s *scenario.Scenario, p *detector.Params) []grid.Expectation {
+func constantForms(s *scenario.Scenario, p *detector.Params) []sweepspec.Expectation {
 	if s.Network.Latency == nil || !s.Network.Latency.Constant() {
 		return nil
 	}
@@ -104,10 +104,10 @@ func constantForms(s *scenario.Scenario, p *detector.Params) []grid.Expectation 
 		at := p.Interval.Seconds() + p.MinSD.Seconds()*distuv.UnitNormal.Quantile(1-math.Pow(10, -p.Threshold))
 		if p.Phase == periodic.Random {
 			at += (studies.ConstantOf(s.Network.Latency, 0) - p.Interval/2).Seconds()
-			return []grid.Expectation{{Measure: detectionName, Expected: at, Source: "mean + sd * z(1-10^-phi) + delay - interval/2"}}
+			return []sweepspec.Expectation{{Measure: detectionName, Expected: at, Source: "mean + sd * z(1-10^-phi) + delay - interval/2"}}
 		}
-		return []grid.Expectation{{Measure: detectionName, Expected: at, Within: 1e-6, Source: "mean + sd * z(1-10^-phi)"}}
+		return []sweepspec.Expectation{{Measure: detectionName, Expected: at, Within: 1e-6, Source: "mean + sd * z(1-10^-phi)"}}
 	}
 	at := p.Timeout + studies.ConstantOf(s.Network.Latency, 0) - p.Interval/2
-	return []grid.Expectation{{Measure: detectionName, Expected: at.Seconds(), Source: "timeout + delay - interval/2"}}
+	return []sweepspec.Expectation{{Measure: detectionName, Expected: at.Seconds(), Source: "timeout + delay - interval/2"}}
 }

@@ -3,7 +3,7 @@ package gossiprounds
 
 import (
 	"lightcone/experiments/scenario"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/studies"
 	"lightcone/internal/sweep"
 	"lightcone/models/dist"
@@ -21,7 +21,7 @@ func New(d studies.Declared) scenario.Study {
 }
 
 // expect returns the mean number of rounds for a point that meets the chain's assumptions.
-func expect(_ *sweep.Sweep, _ grid.Point, at *scenario.Scenario) ([]grid.Expectation, error) {
+func expect(_ *sweep.Sweep, _ sweepspec.Point, at *scenario.Scenario) ([]sweepspec.Expectation, error) {
 	mode, ok := chainedGossip(at)
 	if !ok {
 		return nil, nil
@@ -30,7 +30,7 @@ func expect(_ *sweep.Sweep, _ grid.Point, at *scenario.Scenario) ([]grid.Expecta
 	if at.Nodes > gossip.ChainExact {
 		source = "Markov chain, to 0.001"
 	}
-	return []grid.Expectation{{Measure: "rounds until all know", Expected: gossip.Rounds(mode, at.Nodes), Within: 0.005, Source: source}}, nil
+	return []sweepspec.Expectation{{Measure: "rounds until all know", Expected: gossip.Rounds(mode, at.Nodes), Within: 0.005, Source: source}}, nil
 }
 
 // chainedGossip returns the gossip mode of a scenario, and whether the chain models that scenario.

@@ -12,7 +12,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/analysis/meter"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/studies"
 	"lightcone/internal/sweep"
 	"lightcone/protocols/consensus"
@@ -63,12 +63,12 @@ func watch(p *scenario.Plan) (*scenario.Analysis, error) {
 
 // expect returns the closed-form values for one point. The formula for messages without heartbeats is in the scenario
 // file.
-func expect(_ *sweep.Sweep, _ grid.Point, at *scenario.Scenario) ([]grid.Expectation, error) {
+func expect(_ *sweep.Sweep, _ sweepspec.Point, at *scenario.Scenario) ([]sweepspec.Expectation, error) {
 	form, err := costOf(at)
 	if err != nil {
 		return nil, err
 	}
-	return []grid.Expectation{
+	return []sweepspec.Expectation{
 		{Measure: costMessages, Expected: form.messages, Source: "2(n-1)/(1-e^(-ah))"},
 		{Measure: commitName, Expected: form.commit, Source: "the leader's round trip to its majority"},
 		{Measure: meter.MedianName, Expected: form.client, Source: "commit latency plus the client's round trip to the leader"},

@@ -10,7 +10,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/analysis/meter"
 	"lightcone/internal/input/document"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/stats"
 	"lightcone/internal/studies"
 	"lightcone/internal/sweep"
@@ -111,7 +111,7 @@ func evenDrift(l *document.DriftLaw) (most float64, ok bool) {
 }
 
 // expect returns the model's values for one point, and the closed form for split votes where it applies.
-func expect(s *sweep.Sweep, p grid.Point, at *scenario.Scenario) ([]grid.Expectation, error) {
+func expect(s *sweep.Sweep, p sweepspec.Point, at *scenario.Scenario) ([]sweepspec.Expectation, error) {
 	m, err := fitsElections(at)
 	if err != nil {
 		return nil, err
@@ -121,14 +121,14 @@ func expect(s *sweep.Sweep, p grid.Point, at *scenario.Scenario) ([]grid.Expecta
 
 	// Runs that are likely to have no split vote at all cannot test how rare split votes are.
 	const fewestEvents = 5
-	tooRare := func(x grid.Expectation) bool {
+	tooRare := func(x sweepspec.Expectation) bool {
 		return x.Statistic == "share" && x.Expected > 0 && x.Expected*float64(e.Least/e.Points) < fewestEvents
 	}
 	return slices.DeleteFunc(expected, tooRare), nil
 }
 
 // expectedOf samples the given number of elections from the model.
-func expectedOf(m consensus.FirstElection, point, runs int) []grid.Expectation {
+func expectedOf(m consensus.FirstElection, point, runs int) []sweepspec.Expectation {
 	r := sim.NewRand(uint64(point), sim.ForStudy, drawElections)
 	times := make([]float64, runs)
 	split, fastest := 0, 0
@@ -142,10 +142,10 @@ func expectedOf(m consensus.FirstElection, point, runs int) []grid.Expectation {
 			fastest++
 		}
 	}
-	expect := func(measure, statistic string, expected, err float64) grid.Expectation {
-		return grid.Expectation{Measure: measure, Statistic: statistic, Expected: expected, Error: err, Source: "an independent model of the first election"}
+	expect := func(measure, statistic string, expected, err float64) sweepspec.Expectation {
+		return sweepspec.Expectation{Measure: measure, Statistic: statistic, Expected: expected, Error: err, Source: "an independent model of the first election"}
 	}
-	share := func(measure string, k int) grid.Expectation {
+	share := func(measure string, k int) sweepspec.Expectation {
 		p := float64(k) / float64(runs)
 		return expect(measure, "share", p, math.Sqrt(p*(1-p)/float64(runs)))
 	}
@@ -164,7 +164,7 @@ func expectedOf(m consensus.FirstElection, point, runs int) []grid.Expectation {
 	mean := tally.Mean()
 	off := math.Sqrt(tally.Variance() / float64(tally.N()))
 	p90, spread := quantileError(times, 0.9)
-	return []grid.Expectation{expect(elected, "mean", mean, off), expect(elected, "p90", p90, spread), first, won}
+	return []sweepspec.Expectation{expect(elected, "mean", mean, off), expect(elected, "p90", p90, spread), first, won}
 }
 
 // quantileError returns a sample quantile and its standard error, estimated as half the distance between the order

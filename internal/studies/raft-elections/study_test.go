@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/scenario"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/studies"
 	"lightcone/internal/testkit/scenariotest"
 	"lightcone/protocols/consensus"
@@ -70,8 +70,8 @@ func TestElectionModelCanFail(t *testing.T) {
 	m := consensus.FirstElection{Servers: 5, Up: 5, Min: 300, Max: 360, Fast: 30, Slow: 40}
 	drifting, late := m, m
 	drifting.Drift, late.Slow = 0.1, 50
-	as := func(m consensus.FirstElection) []grid.Expectation { return expectedOf(m, 0, 20_000) }
-	for _, other := range [][]grid.Expectation{as(drifting), as(late)} {
+	as := func(m consensus.FirstElection) []sweepspec.Expectation { return expectedOf(m, 0, 20_000) }
+	for _, other := range [][]sweepspec.Expectation{as(drifting), as(late)} {
 		for i, e := range as(m)[:3] { // skip the fastest clock's share of wins, which is the same if all clocks are equal
 			require.Greater(t, math.Abs(e.Expected-other[i].Expected), 4*math.Hypot(e.Error, other[i].Error), e.Measure+" "+e.Statistic)
 		}

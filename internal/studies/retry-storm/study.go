@@ -11,7 +11,7 @@ import (
 	"lightcone/internal/draw/fallback"
 	"lightcone/internal/draw/figure"
 	"lightcone/internal/draw/runreport"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/studies"
 	"lightcone/internal/sweep"
 	"lightcone/protocols/overload"
@@ -48,13 +48,13 @@ func load(p *scenario.Plan) (*scenario.Analysis, error) {
 }
 
 // expect returns the fluid model's recovery time, for overloads that end.
-func expect(_ *sweep.Sweep, _ grid.Point, at *scenario.Scenario) ([]grid.Expectation, error) {
+func expect(_ *sweep.Sweep, _ sweepspec.Point, at *scenario.Scenario) ([]sweepspec.Expectation, error) {
 	f, ok := fluidOf(at)
 	if !ok || f.Arriving() >= f.Served {
 		return nil, nil
 	}
 	t := f.Recovery()
-	return []grid.Expectation{{Measure: "time to recover", Expected: t, Within: math.Ceil(50/t) / 100, Source: "a fluid model, within half a second"}}, nil
+	return []sweepspec.Expectation{{Measure: "time to recover", Expected: t, Within: math.Ceil(50/t) / 100, Source: "a fluid model, within half a second"}}, nil
 }
 
 // draw plots the load and goodput at each point, with one panel per level of the last factor and one figure per
@@ -77,7 +77,7 @@ func draw(r *sweep.Swept) (figures []sweep.Figure, err error) {
 		for i, l := range r.Table.Points[first] {
 			if i < last {
 				level := r.Table.Factors[i].Levels[l].Label
-				name, f.Title = grid.PlainName(name+" "+level), f.Title+", "+level
+				name, f.Title = sweepspec.PlainName(name+" "+level), f.Title+", "+level
 			}
 		}
 		figures = append(figures, sweep.Figure{Name: name, Figure: f})

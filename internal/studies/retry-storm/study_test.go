@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/studies"
 	"lightcone/internal/sweep"
 	"lightcone/internal/testkit/scenariotest"
@@ -35,7 +35,7 @@ func TestFluidOfAScenario(t *testing.T) {
 // An overload that never ends has no expected recovery time. The load is 70 operations per second against a capacity of
 // 100, with four attempts and with one.
 func TestRetryStormExpects(t *testing.T) {
-	expect := func(policy string) []grid.Expectation {
+	expect := func(policy string) []sweepspec.Expectation {
 		s, err := sweep.New(catalog, "retry-storm", sweep.Options{Vary: []string{"policy=" + policy}})
 		require.NoError(t, err)
 		list, err := study.(sweep.Study).Expect(s, s.Point(0))

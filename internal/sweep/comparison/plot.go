@@ -9,12 +9,12 @@ import (
 
 	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/draw/figure"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/sweep"
 )
 
 // Plot draws a plot of a sweep's results, including the expected values.
-func (r *Results) Plot(p grid.PlotSpec) (*figure.Figure, error) {
+func (r *Results) Plot(p sweepspec.PlotSpec) (*figure.Figure, error) {
 	if r.Sweep == nil {
 		return nil, fmt.Errorf("experiments: %s holds one run, want the results of a sweep", r.Dir)
 	}
@@ -36,16 +36,16 @@ func (r *Results) Plot(p grid.PlotSpec) (*figure.Figure, error) {
 
 // expectations returns the expectations of a summary. It sets only the fields that a plot needs: Point, Measure,
 // Statistic, Bound, Expected and Source.
-func (r *Results) expectations(sum *sweep.Summary) ([]grid.Expectation, error) {
+func (r *Results) expectations(sum *sweep.Summary) ([]sweepspec.Expectation, error) {
 	points := map[string]int{}
 	for i, levels := range r.Sweep.Points {
-		var labels []string // as in grid.Point.Label
+		var labels []string // as in sweepspec.Point.Label
 		for f, level := range levels {
 			labels = append(labels, r.Sweep.Factors[f].Name+"="+r.Sweep.Factors[f].Levels[level].Label)
 		}
 		points[strings.Join(labels, ", ")] = i
 	}
-	var list []grid.Expectation
+	var list []sweepspec.Expectation
 	for _, e := range sum.Expectations {
 		point, ok := points[e.Point]
 		if !ok {
@@ -56,18 +56,18 @@ func (r *Results) expectations(sum *sweep.Summary) ([]grid.Expectation, error) {
 			return nil, err
 		}
 		if e.Expected != nil {
-			list = append(list, grid.Expectation{Point: point, Measure: e.Measure, Statistic: e.Statistic, Bound: bound, Expected: *e.Expected, Source: e.Source})
+			list = append(list, sweepspec.Expectation{Point: point, Measure: e.Measure, Statistic: e.Statistic, Bound: bound, Expected: *e.Expected, Source: e.Source})
 		}
 	}
 	return list, nil
 }
 
-// parseBound is the inverse of grid.Bound.String.
-func parseBound(s string) (grid.Bound, error) {
-	for _, b := range []grid.Bound{grid.Exactly, grid.AtMost, grid.AtLeast} {
+// parseBound is the inverse of sweepspec.Bound.String.
+func parseBound(s string) (sweepspec.Bound, error) {
+	for _, b := range []sweepspec.Bound{sweepspec.Exactly, sweepspec.AtMost, sweepspec.AtLeast} {
 		if s == b.String() {
 			return b, nil
 		}
 	}
-	return 0, fmt.Errorf("bound is %q, want %q, %q or nothing", s, grid.AtMost.String(), grid.AtLeast.String())
+	return 0, fmt.Errorf("bound is %q, want %q, %q or nothing", s, sweepspec.AtMost.String(), sweepspec.AtLeast.String())
 }

@@ -8,7 +8,7 @@ import (
 
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/systems/services"
+	"lightcone/internal/services"
 	"lightcone/protocols"
 )
 

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/scenario"
-	"lightcone/internal/systems/services"
+	"lightcone/internal/services"
 	"lightcone/internal/web/engine"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/raft"

@@ -13,9 +13,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/cmd/internal/commands/availability/blocks"
 	"lightcone/experiments/result"
 	"lightcone/internal/availability"
+	"lightcone/internal/availability/blocks"
 	"lightcone/internal/files/resultdir"
 	"lightcone/internal/input/amount"
 	"lightcone/models/reliability"

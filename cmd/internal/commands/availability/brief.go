@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/cmd/internal/commands/availability/blocks"
 	"lightcone/internal/availability"
+	"lightcone/internal/availability/blocks"
 	"lightcone/internal/text/readable"
 	"lightcone/internal/text/spell"
 	"lightcone/models/reliability"

@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/cmd/internal/commands/availability/blocks"
 	"lightcone/experiments/result"
 	"lightcone/internal/availability"
+	"lightcone/internal/availability/blocks"
 	"lightcone/internal/sweep/runs"
 	"lightcone/internal/text/readable"
 	"lightcone/internal/text/spell"

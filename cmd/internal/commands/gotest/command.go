@@ -1,4 +1,4 @@
-// Package gotest implements the command test. Package internal/gotest runs the tests.
+// Package gotest implements the command test. Package internal/realcode/gotest runs the tests.
 package gotest
 
 import "lightcone/cmd/internal/cli"

@@ -15,7 +15,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/internal/gotest"
+	"lightcone/internal/realcode/gotest"
 )
 
 const defaultTestRuns = 20

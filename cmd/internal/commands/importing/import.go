@@ -10,9 +10,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/cmd/internal/commands/importing/infer"
-	"lightcone/cmd/internal/commands/importing/spans"
 	"lightcone/internal/input/document"
+	"lightcone/internal/services/infer"
+	"lightcone/internal/services/spans"
 )
 
 // Command returns the command import.

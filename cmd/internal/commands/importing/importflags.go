@@ -9,10 +9,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"lightcone/cmd/internal/commands/importing/infer"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/input/amount"
-	"lightcone/internal/systems/services/model"
+	"lightcone/internal/services/infer"
+	"lightcone/internal/services/model"
 )
 
 // importFlags holds the flags of the import command.

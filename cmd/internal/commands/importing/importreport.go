@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/cmd/internal/commands/importing/infer"
-	"lightcone/cmd/internal/commands/importing/spans"
 	"lightcone/experiments/result"
 	"lightcone/internal/input/document"
+	"lightcone/internal/services/infer"
+	"lightcone/internal/services/spans"
 	"lightcone/internal/text/readable"
 )
 

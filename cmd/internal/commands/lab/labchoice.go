@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/cmd/internal/commands/lab/course"
+	"lightcone/internal/exercise/course"
 )
 
 // labChoice is what --lab selects.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/cmd/internal/commands/lab/course"
+	"lightcone/internal/exercise/course"
 )
 
 func TestFolderOfHandInsIsNotTakenForTheirLab(t *testing.T) {

@@ -19,7 +19,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/cmd/internal/commands/lab/course"
+	"lightcone/internal/exercise/course"
 	"lightcone/internal/input/amount"
 )
 

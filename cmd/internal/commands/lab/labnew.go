@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/cmd/internal/commands/lab/course"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/exercise/course"
 )
 
 func (c *command) labNew() *cobra.Command {

@@ -14,13 +14,13 @@ import (
 
 	"lightcone/cmd/internal/cli"
 	"lightcone/internal/files/outfile"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/sweep/comparison"
 )
 
 // plotting holds the flags of plot.
 type plotting struct {
-	spec  grid.PlotSpec
+	spec  sweepspec.PlotSpec
 	by    []string
 	where []string
 	out   string
@@ -147,7 +147,7 @@ func (f *plotting) complete(dir string) error {
 		if !ok || factor == "" {
 			errs = append(errs, fmt.Errorf("lightcone: --where is %q, want FACTOR=LEVEL such as policy=none", w))
 		}
-		f.spec.Where = append(f.spec.Where, grid.FactorLevel{Factor: factor, Level: level})
+		f.spec.Where = append(f.spec.Where, sweepspec.FactorLevel{Factor: factor, Level: level})
 	}
 	if f.out == "" {
 		f.out = f.spec.FileName() + ".svg"

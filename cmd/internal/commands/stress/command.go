@@ -1,5 +1,5 @@
-// Package stress implements the command stress. The cases of a store are in package deployment, and those of a system
-// of services in package services.
+// Package stress implements the command stress. The cases of a store are in internal/deployment, and those of a system
+// of services in internal/services/stress.
 package stress
 
 import "lightcone/cmd/internal/cli"

@@ -14,12 +14,12 @@ import (
 
 	"lightcone/cmd/internal/cli"
 	"lightcone/cmd/internal/cli/settings"
-	"lightcone/cmd/internal/commands/stress/deployment"
-	"lightcone/cmd/internal/commands/stress/services"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/deployment"
 	"lightcone/internal/files/resultdir"
 	"lightcone/internal/input/amount"
+	servicestress "lightcone/internal/services/stress"
 	"lightcone/internal/sweep"
 	"lightcone/internal/sweep/batch"
 	"lightcone/internal/text/prose"
@@ -27,7 +27,7 @@ import (
 
 // stressFlags holds the flags of stress.
 type stressFlags struct {
-	services.Options
+	servicestress.Options
 	set, vary, goals []string
 	seeds, slow, out string
 	loads            []string
@@ -90,11 +90,11 @@ if no deployment meets the goals, and 4 if one is undecided.`,
 	}
 	flags := cmd.Flags()
 	flags.DurationVar(&f.SLO, "slo", 0, "services: latency objective (default: twice the p99 without faults, for each entry point)")
-	flags.StringVar(&f.slow, "slow", strconv.Itoa(services.DefaultSlow), "services: factor by which a slow service is slower")
+	flags.StringVar(&f.slow, "slow", strconv.Itoa(servicestress.DefaultSlow), "services: factor by which a slow service is slower")
 	flags.DurationVar(&f.For, "for", 0, "services: length of each fault (default: about 10s, adjusted to the load and to the system's timers)")
 	flags.StringSliceVar(&f.loads, "load", nil, "services: load steps, as multiples of the scenario's load: --load 1.5,2,4 (default: steps up to and past saturation)")
 	flags.StringVar(&f.seeds, "seeds", "", fmt.Sprintf("seeds for every case: a count starting at 1, or a range such as 101..120 (default: for a store, the scenario's or else %d; for services, %d)",
-		deployment.DefaultSeeds, services.DefaultSeeds))
+		deployment.DefaultSeeds, servicestress.DefaultSeeds))
 	flags.StringArrayVar(&f.set, "set", nil, "override a scenario value: --set params.reads=lease (repeatable)")
 	flags.StringArrayVar(&f.vary, "vary", nil, "a store: compare the values of a key, as in --vary params.acks=1,2 (repeatable)")
 	flags.StringArrayVar(&f.goals, "goal", nil, "a store: name the deployments that meet this `goal`, in quotes: 'availability_by_time>99.99%', 'downtime_per_year<5m', "+
@@ -149,7 +149,7 @@ func (f *stressFlags) parse(cmd *cobra.Command) error {
 	f.hasFaults = settings.HasFault(cmd)
 	f.hasSeeds = cmd.Flags().Changed("seeds")
 	if !f.hasSeeds {
-		f.seeds = strconv.Itoa(services.DefaultSeeds)
+		f.seeds = strconv.Itoa(servicestress.DefaultSeeds)
 	}
 	span := f.seeds
 	if !strings.Contains(span, "..") { // a count
@@ -200,7 +200,7 @@ func (c *command) stressScenario(arg string, f stressFlags) error {
 	}
 	f.Watch = cli.MonitorMany(cli.Cores(f.workers))
 	done := c.Busy(s.Name + "  measuring the baseline")
-	t, err := services.New(s, f.Options)
+	t, err := servicestress.New(s, f.Options)
 	done()
 	if err != nil {
 		return err
@@ -208,7 +208,7 @@ func (c *command) stressScenario(arg string, f stressFlags) error {
 	if len(s.Goals) > 0 {
 		t.Notes = append(t.Notes, "The scenario's goals are ignored: for a system of services, lightcone sweep judges them.")
 	}
-	baseline := filepath.Join(out, services.BaselineFile)
+	baseline := filepath.Join(out, servicestress.BaselineFile)
 	if strings.HasPrefix(baseline, "-") {
 		baseline = "./" + baseline
 	}
@@ -219,12 +219,12 @@ func (c *command) stressScenario(arg string, f stressFlags) error {
 			return cli.Result{}, err
 		}
 		answer := cli.Result{Data: r, Paths: &r.Files, AsJSON: f.json}
-		if slices.ContainsFunc(r.Rows(), func(row *services.Row) bool { return row.Violated != "" }) {
+		if slices.ContainsFunc(r.Rows(), func(row *servicestress.Row) bool { return row.Violated != "" }) {
 			answer.ExitCode = cli.ExitFailed
 		}
 		answer.Print = func([]result.File) {
 			c.printStress(r, f.verbose)
-			c.PrintOpen(filepath.Join(out, services.ReportFile), remark)
+			c.PrintOpen(filepath.Join(out, servicestress.ReportFile), remark)
 		}
 		return answer, nil
 	})
@@ -244,7 +244,7 @@ func lastRemark(out string, verbose bool) string {
 // maxStressRows limits the printed ranking.
 const maxStressRows = 20
 
-func (c *command) printStress(r *services.Results, verbose bool) {
+func (c *command) printStress(r *servicestress.Results, verbose bool) {
 	cases := len(r.Rows())
 	fmt.Fprintf(c.Out, "%s  %d cases x %d seeds = %d runs\n", r.Scenario, cases, r.Seeds, cases*r.Seeds)
 	c.Say("%s", r.Method())

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/cmd/internal/commands/stress/deployment"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/deployment"
 	"lightcone/internal/draw/report"
 	"lightcone/internal/files/resultdir"
 	"lightcone/internal/input/amount"

@@ -12,10 +12,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"lightcone/cmd/internal/cli"
-	"lightcone/cmd/internal/commands/tolerates/tolerance"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/files/resultdir"
+	"lightcone/internal/hunt/tolerance"
 	"lightcone/internal/search/adversary"
 	"lightcone/internal/search/rerun"
 	"lightcone/sim"

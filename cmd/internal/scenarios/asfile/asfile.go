@@ -13,7 +13,7 @@ import (
 
 	"lightcone/experiments/scenario"
 	"lightcone/internal/input/document"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/setup/precedence"
 	"lightcone/internal/sweep"
 )
@@ -122,7 +122,7 @@ func compare(s *scenario.Scenario, dir fs.FS, text string) (point string, isSame
 }
 
 // somePoints returns all points of a small grid. Of a large one, it returns those that differ from the first in one level.
-func somePoints(vary grid.Vary) (points []int) {
+func somePoints(vary sweepspec.Vary) (points []int) {
 	if vary.Size() <= maxCompared {
 		for i := range vary.Size() {
 			points = append(points, i)
@@ -134,7 +134,7 @@ func somePoints(vary grid.Vary) (points []int) {
 		for level := range min(len(f.Levels), maxCompared) {
 			points = append(points, level*step)
 		}
-		if step > grid.MaxPoints {
+		if step > sweepspec.MaxPoints {
 			break // no sweep takes such a grid, and the step would overflow
 		}
 		step *= len(f.Levels)
@@ -181,7 +181,7 @@ func effective(s *scenario.Scenario) (overrides document.Overrides) {
 }
 
 func isVaried(s *scenario.Scenario, path string) bool {
-	return slices.ContainsFunc(s.Vary, func(f grid.Variable) bool { return f.Sets(path) })
+	return slices.ContainsFunc(s.Vary, func(f sweepspec.Variable) bool { return f.Sets(path) })
 }
 
 // isReplaced reports whether a level replaces a key that contains the key of an override, and does not set that key itself.

@@ -17,7 +17,7 @@ import (
 	"lightcone/internal/analysis/metrics"
 	"lightcone/internal/input/amount"
 	"lightcone/internal/input/document"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 	"lightcone/internal/setup/precedence"
 	"lightcone/internal/sweep"
 	"lightcone/internal/text/prose"
@@ -234,7 +234,7 @@ func replicasFactor(levels string) (string, error) {
 	if len(problems) > 0 {
 		return "", invalid
 	}
-	var vary grid.Vary
+	var vary sweepspec.Vary
 	var d document.Decoder
 	vary.Fill(&d, root, "$")
 	if len(d.Problems) > 0 || vary[0].Cases {

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"lightcone/cmd/command"
-	"lightcone/cmd/internal/commands/stress/deployment"
 	"lightcone/experiments"
+	"lightcone/internal/deployment"
 )
 
 // stressSeeds is the number of simulated losses of the site.

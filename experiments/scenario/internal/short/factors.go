@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"lightcone/internal/input/document"
-	"lightcone/internal/input/grid"
+	"lightcone/internal/input/sweepspec"
 )
 
 // Factors holds what the defaults need to know of a document's key vary. The points of a sweep share it, since reading all
@@ -20,7 +20,7 @@ type Factors struct {
 
 // A factor is one key of vary, with its levels indexed.
 type factor struct {
-	grid.Variable
+	sweepspec.Variable
 	values     map[string][]*document.Value // by path
 	faultTimes []time.Duration              // the times after 0s at which a level puts a fault
 
@@ -36,7 +36,7 @@ type factor struct {
 
 // readFactors reads the key vary of a document.
 func readFactors(root *document.Value) (list []*factor) {
-	var all grid.Vary
+	var all sweepspec.Vary
 	if vary := root.Get("vary"); vary != nil {
 		all.Fill(&document.Decoder{}, vary.Clone(), "$.vary") // the scenario reports any problem
 	}
