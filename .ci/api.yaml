@@ -8,5 +8,6 @@ baseline: b25b9140
 
 # Patterns for the reports of apidiff that break no program which follows the manual.
 accepted:
+  - '^\./models/network\.Adversary: removed'
   - '^\./experiments/scenario\.Version: value changed from '
   - '^\./protocols/declare\.Duplicates: value changed from '

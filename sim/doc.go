@@ -2,60 +2,22 @@
 // messages over an unreliable network, read their own clocks, crash and restart. A seed determines a run exactly, on
 // every machine.
 //
-// # The model
+// # Writing a protocol
 //
-// A [World] is a set of nodes and a queue of events, ordered by time and then by the order in which they were
-// scheduled. The world executes one event at a time. Each event's handler runs to completion, in zero simulated time,
-// before the next event.
+// A protocol is a [Process] with three handlers: Init runs at every start, Receive runs for each message, and Timeout runs
+// for each timer. A handler acts through its [Env]:
 //
-// These ten types make up the model:
+//   - [Env.Send] and [Env.Broadcast] send a message, which is any value that nobody changes afterward.
+//   - [Env.After] sets a timer, and [Env.Now] reads the node's own clock.
+//   - [Env.Persist] writes a value to the disk, [Recall] reads it back, and [Env.Keys] lists what is there. A crash loses all
+//     other state.
+//   - [Env.Rand] gives random numbers.
 //
-//   - [World] is one run. New creates it from a Config, Run executes it, and Result reports the outcome.
-//   - [Process] is the code of one node: Init, Receive and Timeout. A factory creates a new process at startup and at
-//     every restart.
-//   - [Env] is a handler's only access to the world: its node ID, clock, timers, random numbers, Send, Persist and
-//     Note. A handler's effects form one atomic step, except that an injected crash can interrupt it after any effect.
-//   - [Message] is any immutable value that nodes send to each other.
-//   - [Clock] maps true time to one node's hardware clock. A process never sees true time, and its timers run on its
-//     own clock.
-//   - [Network] decides whether each message is delivered, when, and how many times.
-//   - [Fault] is a source of injected faults: crashes, pauses, partitions and clock steps.
-//   - [Event] records one thing that happened.
-//   - [Observer] receives every event but cannot change the run. Traces, statistics and diagrams are observers.
-//   - [Property] is an assertion about the whole world that is checked after every step: an invariant (Always), a
-//     coverage goal (Sometimes) or a liveness property (Eventually).
+// State what must hold as a [Property], which reads all nodes through a [View]. Put the process and the properties into a
+// [Config]. Then pass the Config to simtest.Hunt, which searches for faults that violate a property, or run it once with [New].
 //
-// # Which types you need
-//
-// The author of a protocol needs a dozen types. Write a [Process], whose handlers get an [Env], a [NodeID] and a
-// [Message]. Its clock shows [Local] time, [Timer] cancels a timer, and [Rand] gives random numbers. State what must
-// hold as a [Property], which reads a [View] in true [Time]. Put both into a [Config], and pass that to simtest.Hunt, or
-// run it as a [World].
-//
-// All other types serve one of these users:
-//
-//   - A protocol with more needs. Optional methods of a process: [Cloner], [StatusReporter], [Monitor], [Operable], [Reconfigurable],
-//     [GroupMember], [Layered], [Versioned], [Observable], [Wrapper], [Reseeder], [WordReceiver] and [Supervised]. Of a message: [Typed] and
-//     [Sizer]. Values that a handler gets: [Torn], [Down] and [Words]. Straight-line code: [Line]. Properties: [Mode] and
-//     [Memory]. The web page: [Inspector], [InspectOnly], [State], [Field], [Log] and [LogEntry].
-//   - A test that injects faults of its own choice. A [Schedule] lists an [Action] for each time, in an [At]. Nodes:
-//     [Crash], [CrashDuring], [Recover], [Pause], [Resume], [Slow], [Lie], [Ask] and [FailRequests]. The network: [Cut],
-//     [Disturb], [Block], [Hold], [OmitSends], [OmitReceives] and [Heal]. Clocks: [Drift], [StepClock], [ResetClock] and
-//     [StepWall].
-//     Disks: [SlowDisk], [FullDisk], [LoseWrites], [TearWrites], [LoseDisk], [Backup], [OldDisk] and [Rot]. Real code:
-//     [Kill], [Terminate], [Upgrade] and [Failpoints]. [Reseed] changes the random choices.
-//   - Code that configures a run and reads its outcome: [Limits], [FailStop], [Naming], [MessageName], [Result],
-//     [Verdict], [PropertyResult], [Error], [Stats], [Usage] and [Stored].
-//   - A model of the environment; the folder models has many. Networks: [Network], [Packet], [Copy] and [ConstantDelay].
-//     Clocks: [Clock], [WallClock] and [PerfectClock]. Disks: [Disk], [SyncingDisk], [SyncMode], [WriteFate] and
-//     [LatentDisk]. Processors: [Processor], [Job] and [FixedCosts]. Byzantine nodes: [Liar], [Silencer] and [Told]. A
-//     model with state is also a [NetworkCloner], [ClockCloner], [DiskCloner], [LiarCloner] or [FaultCloner].
-//   - A new source or kind of faults: [Fault], [Trigger], [RoleSeeker], [Control], [Condition], [Undoer], [Picked],
-//     [Classifier], [FaultClass], [ActionKind] and [ActionFormat].
-//   - A tool that records or measures runs: [Observer], [ObserverFunc], [Chooser], [StepObserver], [Event], [Kind],
-//     [Cause], [Charged], [Impairment] and [ImpairmentType].
-//   - A model checker, or a test of one handler: [Solo], [Handled], [Effect], [Choices], [Chosen], [Stage], [Reads],
-//     [Steering], [Pending], [Fingerprinter] and [ProcessPrint].
+// Write times with their units, as in 60 * sim.Second. Packages network, clock and fault in the folder models have the
+// timing models, drifting clocks and faults for a Config.
 //
 // # A minimal example
 //
@@ -88,6 +50,29 @@
 // The package examples run this protocol, observe it and inject faults into it. Next, read protocols/pingpong, a
 // small protocol with retries that serves as a template; world_loop.go, which has the event loop; and
 // protocols/lamport, which implements Lamport's logical clocks.
+//
+// # The model
+//
+// A [World] is a set of nodes and a queue of events, ordered by time and then by the order in which they were
+// scheduled. The world executes one event at a time. Each event's handler runs to completion, in zero simulated time,
+// before the next event.
+//
+// These ten types make up the model:
+//
+//   - [World] is one run. New creates it from a Config, Run executes it, and Result reports the outcome.
+//   - [Process] is the code of one node: Init, Receive and Timeout. A factory creates a new process at startup and at
+//     every restart.
+//   - [Env] is a handler's only access to the world: its node ID, clock, timers, random numbers, Send, Persist and
+//     Note. A handler's effects form one atomic step, except that an injected crash can interrupt it after any effect.
+//   - [Message] is any immutable value that nodes send to each other.
+//   - [Clock] maps true time to one node's hardware clock. A process never sees true time, and its timers run on its
+//     own clock.
+//   - [Network] decides whether each message is delivered, when, and how many times.
+//   - [Fault] is a source of injected faults: crashes, pauses, partitions and clock steps.
+//   - [Event] records one thing that happened.
+//   - [Observer] receives every event but cannot change the run. Traces, statistics and diagrams are observers.
+//   - [Property] is an assertion about the whole world that is checked after every step: an invariant (Always), a
+//     coverage goal (Sometimes) or a liveness property (Eventually).
 //
 // # Determinism
 //
@@ -143,6 +128,34 @@
 //
 // World.Fork copies a world between two events. Both copies then behave identically until one of them is changed.
 // Processes must implement [Cloner] to support it. Model checking, time travel and what-if analysis are built on Fork.
+//
+// # Which types you need
+//
+// The author of a protocol needs [Process], [Env], [NodeID], [Message], [Local], [Timer], [Rand], [Property], [View], [Time],
+// [Config] and [World]. All other types serve one of these users:
+//
+//   - A protocol with more needs. Optional methods of a process: [Cloner], [StatusReporter], [Monitor], [Operable], [Reconfigurable],
+//     [GroupMember], [Layered], [Versioned], [Observable], [Wrapper], [Reseeder], [WordReceiver] and [Supervised]. Of a message: [Typed] and
+//     [Sizer]. Values that a handler gets: [Torn], [Down] and [Words]. Straight-line code: [Line]. Properties: [Mode] and
+//     [Memory]. The web page: [Inspector], [InspectOnly], [State], [Field], [Log] and [LogEntry].
+//   - A test that injects faults of its own choice. A [Schedule] lists an [Action] for each time, in an [At]. Nodes:
+//     [Crash], [CrashDuring], [Recover], [Pause], [Resume], [Slow], [Lie], [Ask] and [FailRequests]. The network: [Cut],
+//     [Disturb], [Block], [Hold], [OmitSends], [OmitReceives] and [Heal]. Clocks: [Drift], [StepClock], [ResetClock] and
+//     [StepWall].
+//     Disks: [SlowDisk], [FullDisk], [LoseWrites], [TearWrites], [LoseDisk], [Backup], [OldDisk] and [Rot]. Real code:
+//     [Kill], [Terminate], [Upgrade] and [Failpoints]. [Reseed] changes the random choices.
+//   - Code that configures a run and reads its outcome: [Limits], [FailStop], [Naming], [MessageName], [Result],
+//     [Verdict], [PropertyResult], [Error], [Stats], [Usage] and [Stored].
+//   - A model of the environment; the folder models has many. Networks: [Network], [Packet], [Copy] and [ConstantDelay].
+//     Clocks: [Clock], [WallClock] and [PerfectClock]. Disks: [Disk], [SyncingDisk], [SyncMode], [WriteFate] and
+//     [LatentDisk]. Processors: [Processor], [Job] and [FixedCosts]. Byzantine nodes: [Liar], [Silencer] and [Told]. A
+//     model with state is also a [NetworkCloner], [ClockCloner], [DiskCloner], [LiarCloner] or [FaultCloner].
+//   - A new source or kind of faults: [Fault], [Trigger], [RoleSeeker], [Control], [Condition], [Undoer], [Picked],
+//     [Classifier], [FaultClass], [ActionKind] and [ActionFormat].
+//   - A tool that records or measures runs: [Observer], [ObserverFunc], [Chooser], [StepObserver], [Event], [Kind],
+//     [Cause], [Charged], [Impairment] and [ImpairmentType].
+//   - A model checker, or a test of one handler: [Solo], [Handled], [Effect], [Choices], [Chosen], [Stage], [Reads],
+//     [Steering], [Pending], [Fingerprinter] and [ProcessPrint].
 //
 // # What is not modeled
 //

@@ -6,7 +6,7 @@ import "iter"
 // runs it to completion. A handler interacts with the world only through its [Env], which it must not keep.
 type Process interface {
 	// Init starts the process. It is called at the start of the run, and on a new Process after every restart.
-	// Env.Incarnation tells the two cases apart, and Env.Recall returns the state that survived.
+	// Env.Incarnation tells the two cases apart, and [Recall] returns the state that survived.
 	Init(env *Env)
 	// Receive handles a message. It should panic on an unknown message type, which is always a bug.
 	Receive(env *Env, from NodeID, m Message)

@@ -14,6 +14,16 @@ type Time int64
 // mean "no deadline": keep a separate flag next to a lease's expiry time, for example.
 type Local int64
 
+// These are the units of time, in nanoseconds. They have no type, so 60 * sim.Second can be a [Time], a [Local], a
+// time.Duration, or the parameter of a distribution.
+const (
+	Microsecond = 1000
+	Millisecond = 1000 * Microsecond
+	Second      = 1000 * Millisecond
+	Minute      = 60 * Second
+	Hour        = 60 * Minute
+)
+
 // Never is later than every event.
 const Never Time = 1<<63 - 1
 

@@ -357,7 +357,7 @@ func briefTime(t sim.Time) time.Duration {
 func mainFinding(o *scenario.Outcome) string {
 	a := &o.Account
 	if record := services.RecordOf(o); record != nil {
-		if why := findings.Stuck(record); slices.Contains(a.Findings, why) {
+		if why := findings.Analyze(record).Stuck(); slices.Contains(a.Findings, why) {
 			return why
 		}
 	}

@@ -109,6 +109,31 @@ func TestImportGraph(t *testing.T) {
 	}
 }
 
+// A side product can be skipped, frozen or removed as one folder, since the core never imports it.
+func TestOnlyTheCommandAndTheCatalogImportSideProducts(t *testing.T) {
+	sideProduct := regexp.MustCompile(`^internal/(services|realcode)(/|$)`)
+	user := regexp.MustCompile(`^cmd/|^experiments$|^internal/testkit/`)
+	require.NoError(t, sources())
+	out, err := exec.Command("go", "list", "-f", `{{.ImportPath}} {{join .Imports " "}}`, "lightcone/...").Output()
+	require.NoError(t, err)
+	allowed := 0
+	for line := range strings.Lines(strings.ReplaceAll(string(out), modulePrefix, "")) {
+		packages := strings.Fields(line)
+		from := packages[0]
+		for _, to := range packages[1:] {
+			product := strings.TrimSuffix(sideProduct.FindString(to), "/")
+			switch {
+			case product == "" || strings.HasPrefix(from, product):
+			case user.MatchString(from):
+				allowed++
+			default:
+				t.Errorf("%s imports %s, which only the command, the catalog and test helpers may import", from, to)
+			}
+		}
+	}
+	require.Positive(t, allowed)
+}
+
 // Users link these packages into their tests, so they must bring no other module along.
 func TestEngineIsStandardLibrary(t *testing.T) {
 	graph := imports(t)

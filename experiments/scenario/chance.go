@@ -23,7 +23,7 @@ func (s *Scenario) FailsByChance() bool {
 
 func (s *Scenario) networkFailsByChance() bool {
 	n := s.Network
-	return uncertain(n.Loss) || uncertain(n.Duplicate) || n.Bursts != nil || n.Reorder != nil || n.Corrupt != nil
+	return n.losesSomeMessages() || uncertain(n.Duplicate) || n.Reorder != nil || n.Corrupt != nil
 }
 
 // Spared reports whether the scenario has random faults, and no fault has struck in the run.

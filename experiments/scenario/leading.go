@@ -66,7 +66,7 @@ func (s *Scenario) hasLimitedSpeed() bool {
 
 // strainsService reports whether lost messages or queues may keep a store from serving its clients, even without a fault.
 func (s *Scenario) strainsService() bool {
-	isLossy := uncertain(s.Network.Loss) || s.Network.Bursts != nil
+	isLossy := s.Network.losesSomeMessages()
 	return s.Clients != nil && (isLossy || s.hasLimitedSpeed())
 }
 

@@ -6,6 +6,7 @@ import (
 	"lightcone/experiments/scenario/internal/datafile"
 	"lightcone/experiments/scenario/internal/hardware"
 	"lightcone/experiments/scenario/internal/short"
+	"lightcone/internal/analysis/meter"
 	"lightcone/internal/analysis/unmodeled"
 	"lightcone/internal/draw/report"
 	"lightcone/internal/input/document"
@@ -156,7 +157,9 @@ type Account struct {
 	Fell            *trace.Focus    // where the first check failed; nil if none did
 	Tabled          map[string]bool // the metrics that Table covers
 	Books           Books
-	Assumed         string // a note on the settings that an import marked as assumed; "" if there are none
+	Assumed         string         // a note on the settings that an import marked as assumed; "" if there are none
+	Stuck           string         // why the system has not recovered after its faults ended; "" if it has, or if faults are still active
+	Latencies       []meter.Period // in time order; nil if surges change the load
 
 	// Only an External system sets these.
 	Operations   [][]uint64       // for each client, the numbers of the operations that it started, as in Edits.Operations
@@ -202,7 +205,16 @@ type Network struct {
 
 // LosesMessages reports whether Loss or Bursts loses messages at random. A timing model may deliver them after all.
 func (n *Network) LosesMessages() bool {
-	return n.Loss != nil && *n.Loss > 0 || n.Bursts != nil && n.Bursts.Loss > 0
+	return n.LosesIndependently() || n.Bursts != nil && n.Bursts.Loss > 0
+}
+
+// LosesIndependently is like LosesMessages, but does not count Bursts. A hunt may replace only such losses with its own.
+func (n *Network) LosesIndependently() bool { return n.Loss != nil && *n.Loss > 0 }
+
+// losesSomeMessages is like LosesMessages, but does not count a loss of 100 %, which leaves nothing to chance.
+func (n *Network) losesSomeMessages() bool {
+	losesAll := n.Loss != nil && *n.Loss == 1 && n.Bursts == nil
+	return n.LosesMessages() && !losesAll
 }
 
 // LosesOrCorruptsMessages is like LosesMessages, but also counts corruption, since receivers discard what they detect.

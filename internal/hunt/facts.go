@@ -69,7 +69,7 @@ func addMessageFaults(facts search.Facts, t search.Trial, o *scenario.Outcome) {
 
 func hasMessageFaults(s *scenario.Scenario) bool {
 	n := &s.Network
-	return n.Loss != nil || n.Bursts != nil || n.Duplicate != nil || n.Corrupt != nil || n.Reorder != nil
+	return n.LosesMessages() || n.Duplicate != nil || n.Corrupt != nil || n.Reorder != nil
 }
 
 // lossesOf returns what failpoints and power failures did in a run of programs.

@@ -11,6 +11,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/analysis/caveats"
 	"lightcone/internal/analysis/followup"
+	"lightcone/internal/analysis/meter"
 	"lightcone/internal/services/findings"
 	model "lightcone/internal/services/model"
 	"lightcone/sim"
@@ -140,6 +141,8 @@ func (b *runStats) Close(o *scenario.Outcome) error {
 	warnIfDead(o, r)
 	b.follow()
 	analysis := findings.Analyze(r)
+	o.Account.Stuck = whyStuck(o.Plan.Scenario, r, analysis)
+	o.Account.Latencies = steadyLatencies(r)
 	measures := analysis.Measures
 	if s := o.Plan.Scenario; len(s.Faults) > 0 || s.Domains != nil {
 		measures = analysis.MeasuresUnderFaults
@@ -185,6 +188,18 @@ func (b *runStats) Close(o *scenario.Outcome) error {
 	files, err := analysis.Files(o.Account.Figures)
 	o.Files = append(o.Files, files...)
 	return err
+}
+
+// steadyLatencies returns the users' latencies by period, or nil if surges change the load.
+func steadyLatencies(r *model.Record) (periods []meter.Period) {
+	if len(r.System.Users.Surges) > 0 {
+		return nil
+	}
+	for i := range r.Periods {
+		p := &r.Periods[i]
+		periods = append(periods, meter.Period{From: p.From, Sum: p.Users.Latency.Sum / sim.Millisecond, N: p.Users.Latency.N})
+	}
+	return periods
 }
 
 // ofService reports whether a metric belongs to one service, such as "db: utilisation", rather than to the users.

@@ -3,7 +3,6 @@ package sweep
 import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/analysis/meter"
-	"lightcone/internal/services"
 	"lightcone/models/reliability"
 	"lightcone/sim"
 	"lightcone/sim/check"
@@ -37,14 +36,8 @@ func startupOf(o *scenario.Outcome) *startup {
 		}
 		s.Sum[i], s.N[i] = s.Sum[i]+sum, s.N[i]+float64(n)
 	}
-	if r := services.RecordOf(o); r != nil {
-		if len(r.System.Users.Surges) > 0 {
-			return nil
-		}
-		for i := range r.Periods {
-			p := &r.Periods[i]
-			add(p.From, p.Users.Latency.Sum/1e6, p.Users.Latency.N)
-		}
+	for _, p := range o.Account.Latencies {
+		add(p.From, p.Sum, p.N)
 	}
 	for i := range o.History {
 		if op := &o.History[i]; op.Outcome == check.OK {

@@ -6,7 +6,7 @@
 // clock from distributions:
 //
 //	spec := clock.Spec{
-//		Offset: dist.Normal{SD: 5e6}, // 5 ms
+//		Offset: dist.Normal{SD: 5 * sim.Millisecond},
 //		Drift:  dist.Uniform{Lo: -50, Hi: 50}, // ppm
 //		Walk:   &clock.Walk{Every: time.Second, Step: dist.Normal{SD: 0.1}, Max: 100 * clock.PPM},
 //	}

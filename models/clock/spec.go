@@ -15,6 +15,7 @@ import (
 type Spec struct {
 	Offset dist.Dist // the initial offset from true time, in ns; nil means 0
 	Drift  dist.Dist // the initial drift in ppm; nil means 0
+	Drifts []PPB     // the initial drift of each node, in place of Drift; nodes beyond the list have none
 	Walk   *Walk     // how the drift varies; nil means constant drift
 	Steps  []Step    // wall clock steps, in time order
 }
@@ -28,16 +29,27 @@ func (s Spec) Validate() error {
 	if s.Drift != nil {
 		errs = append(errs, validDist("Spec.Drift", s.Drift))
 	}
+	if s.Drift != nil && s.Drifts != nil {
+		errs = append(errs, errors.New("clock: Spec has both Drift and Drifts, want only one"))
+	}
 	if s.Walk != nil {
 		errs = append(errs, s.Walk.validate("Spec.Walk"))
 	}
 	if err := errors.Join(errs...); err != nil || s.Walk == nil {
 		return err
 	}
-	if drift := LargestDrift(s.Drift); drift > s.Walk.Max {
+	if drift := s.largestDrift(); drift > s.Walk.Max {
 		return fmt.Errorf("clock: Spec.Walk.Max is %v, want at least %v, or a smaller Drift: the walk starts at that drift", s.Walk.Max, drift)
 	}
 	return nil
+}
+
+func (s Spec) largestDrift() PPB {
+	largest := LargestDrift(s.Drift)
+	for _, drift := range s.Drifts {
+		largest = max(largest, drift, -drift)
+	}
+	return largest
 }
 
 // LargestDrift returns the largest drift of a distribution in ppm, which may be nil, in either direction. It ignores the far
@@ -60,9 +72,9 @@ func LargestDrift(d dist.Dist) PPB {
 
 // Clock samples a node's clock, and can be used as sim.Config.Clock. The spec must be valid. Offset, drift and walk use
 // separate random streams, so changing one distribution does not affect the others.
-func (s Spec) Clock(_ sim.NodeID, r *sim.Rand) sim.Clock {
+func (s Spec) Clock(id sim.NodeID, r *sim.Rand) sim.Clock {
 	offset, drift, walk := sim.NewRand(r.Uint64()), sim.NewRand(r.Uint64()), sim.NewRand(r.Uint64())
-	c := s.monotonic(drawOffset(s.Offset, &offset), drawDrift(s.Drift, &drift), walk)
+	c := s.monotonic(drawOffset(s.Offset, &offset), s.driftOf(id, &drift), walk)
 	if len(s.Steps) > 0 {
 		return stepped(c, s.Steps)
 	}
@@ -93,11 +105,14 @@ func drawOffset(d dist.Dist, r *sim.Rand) time.Duration {
 	return time.Duration(max(-maxOffset, min(math.Round(d.Sample(r)), maxOffset)))
 }
 
-func drawDrift(d dist.Dist, r *sim.Rand) PPB {
-	if d == nil {
-		return 0
+func (s Spec) driftOf(id sim.NodeID, r *sim.Rand) PPB {
+	switch {
+	case int(id) < len(s.Drifts):
+		return s.Drifts[id]
+	case s.Drift != nil:
+		return FromPPM(s.Drift.Sample(r))
 	}
-	return FromPPM(d.Sample(r))
+	return 0
 }
 
 func validDist(what string, d dist.Dist) error {

@@ -2,13 +2,14 @@
 //
 // To sample a value, combine a distribution with a random stream:
 //
-//	delay := dist.Shifted{Of: dist.Gamma{Mean: 4e6, Shape: 2}, By: 20e6} // nanoseconds: 20 ms propagation, 4 ms queueing
+//	delay := dist.Shifted{Of: dist.Gamma{Mean: 4 * sim.Millisecond, Shape: 2}, By: 20 * sim.Millisecond}
 //	r := sim.NewRand(seed, sim.ForStudy, 1)
 //	d := dist.Duration(delay, &r)
 //
 // Distributions are plain structs, except for Zipf, Empirical, Histogram and Quantiles, which have constructors because
 // they precompute tables. Validate reports every problem with a distribution. The other methods assume a valid one and
-// do not check again. Values have no unit; by convention, durations are in nanoseconds and rates are in parts per million.
+// do not check again. Values have no unit. By convention, rates are in parts per million, and durations are in nanoseconds,
+// so write a duration with a constant such as sim.Second.
 //
 // # Text form
 //

@@ -2,23 +2,31 @@
 // partitions, clock steps and more. A fault either has a fixed time or is sampled from distributions of the time to
 // failure and the time to repair.
 //
+// [CrashAt], [PauseAt], [PartitionAt] and [RandomCrashes] describe the common faults, and [Inject] puts them into a run:
+//
+//	config.Faults = fault.Inject(
+//		fault.PauseAt(10*time.Second, 5*time.Second, 1),
+//		fault.RandomCrashes(time.Minute, 5*time.Second),
+//	)
+//
 // A [Model] is a set of fault generators, each of which implements [Law]. From a seed, the model generates a [Plan],
 // which lists every fault of the run in advance. A plan can be printed, parsed and edited, and removing one line does
 // not change the others.
 //
 //	model := fault.Model{
 //		Laws: []fault.Law{
-//			fault.Renewal{Up: dist.Exponential{Mean: 60e9}, Down: dist.Exponential{Mean: 5e9}}, // crashes, MTTF 60 s, MTTR 5 s
-//			fault.Partitions{Up: dist.Exponential{Mean: 30e9}, Down: dist.Uniform{Lo: 1e9, Hi: 4e9}},
-//			fault.Once{At: 2e9, For: time.Second, Action: sim.Pause{Node: 0}},
+//			fault.Renewal{Up: dist.Exponential{Mean: sim.Minute}, Down: dist.Exponential{Mean: 5 * sim.Second}}, // crashes
+//			fault.Partitions{Up: dist.Exponential{Mean: 30 * sim.Second}, Down: dist.Uniform{Lo: sim.Second, Hi: 4 * sim.Second}},
+//			fault.Once{At: 2 * sim.Second, For: time.Second, Action: sim.Pause{Node: 0}},
 //		},
-//		Until:  300e9,              // all faults are healed by this time
+//		Until:  5 * sim.Minute,     // all faults are healed by this time
 //		Budget: fault.Budget{F: 2}, // a majority of five stays healthy
 //	}
 //	plan, err := model.Draw(seed, 5)
 //	config.Faults = []sim.Fault{plan.Schedule()}
 //
-// A Model is also a sim.Fault, which generates its plan from the run's seed. All times are true time, in nanoseconds.
+// A Model is also a sim.Fault, which generates its plan from the run's seed. All times are true time. Write
+// them with a unit: a generator whose mean time is less than a microsecond is refused.
 //
 // An [Agenda] describes faults as scenario files do, by the name of their kind, and generates a plan from them. [Forms]
 // lists the kinds and the keys that each accepts.

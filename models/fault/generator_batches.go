@@ -37,8 +37,8 @@ func (l Batches) Validate(nodes int) error {
 	if l.Size < 2 || l.Size > maxSize {
 		p.add("Size is %d, want 2 to %d", l.Size, maxSize)
 	}
-	p.dist("Every", l.Every)
-	p.dist("Down", l.Down)
+	p.time("Every", l.Every)
+	p.time("Down", l.Down)
 	return p.err()
 }
 

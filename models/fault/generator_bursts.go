@@ -25,8 +25,8 @@ type Bursts struct {
 func (l Bursts) Validate(nodes int) error {
 	p := problems{subject: "Bursts"}
 	p.name(l.Name)
-	p.dist("Up", l.Up)
-	p.dist("Down", l.Down)
+	p.time("Up", l.Up)
+	p.time("Down", l.Down)
 	p.condition("Disturb", l.disturb("burst"), nodes)
 	return p.err()
 }

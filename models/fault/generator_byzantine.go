@@ -24,8 +24,8 @@ func (l Lying) Validate(nodes int) error {
 	p.name(l.Name)
 	p.nodes("Nodes", l.Nodes, nodes)
 	p.plainWord("How", l.How, "a liar's")
-	p.dist("Up", l.Up)
-	p.dist("Down", l.Down)
+	p.time("Up", l.Up)
+	p.time("Down", l.Down)
 	return p.err()
 }
 

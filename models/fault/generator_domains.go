@@ -69,8 +69,8 @@ func (v Level) validate(p *problems, i, nodes int) {
 	if (v.Up == nil) != (v.Down == nil) {
 		q.add("Up is %v and Down %v, want both or neither", v.Up, v.Down)
 	} else if v.Up != nil {
-		q.dist("Up", v.Up)
-		q.dist("Down", v.Down)
+		q.time("Up", v.Up)
+		q.time("Down", v.Down)
 	}
 	q.kind(v.Kind, v.Degree, nodes)
 	q.probability("Hit", v.Hit)

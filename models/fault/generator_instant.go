@@ -24,7 +24,7 @@ func (l ClockSteps) Validate(nodes int) error {
 	p := problems{subject: "ClockSteps"}
 	p.name(l.Name)
 	p.nodes("Nodes", l.Nodes, nodes)
-	p.dist("Every", l.Every)
+	p.time("Every", l.Every)
 	p.dist("By", l.By)
 	return p.err()
 }
@@ -54,7 +54,7 @@ func (l Rots) Validate(nodes int) error {
 	p := problems{subject: "Rots"}
 	p.name(l.Name)
 	p.nodes("Nodes", l.Nodes, nodes)
-	p.dist("Every", l.Every)
+	p.time("Every", l.Every)
 	return p.err()
 }
 
@@ -83,7 +83,7 @@ func (l Asks) Validate(nodes int) error {
 	p := problems{subject: "Asks"}
 	p.name(l.Name)
 	p.nodes("Nodes", l.Nodes, nodes)
-	p.dist("Every", l.Every)
+	p.time("Every", l.Every)
 	p.plainWord("Operation", l.Operation, "an operation's")
 	p.nodes("With", l.With, nodes)
 	return p.err()
@@ -116,7 +116,7 @@ func (l WallSteps) Validate(nodes int) error {
 	p := problems{subject: "WallSteps"}
 	p.name(l.Name)
 	p.nodes("Nodes", l.Nodes, nodes)
-	p.dist("Every", l.Every)
+	p.time("Every", l.Every)
 	p.dist("By", l.By)
 	return p.err()
 }

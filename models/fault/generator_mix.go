@@ -63,8 +63,8 @@ func (l Mix) Validate(nodes int) error {
 	if l.Nodes != nil && len(l.Nodes) == 0 {
 		p.add("Nodes is empty, want at least 1, or nil for all")
 	}
-	p.dist("Up", l.Up)
-	p.dist("Down", l.Down)
+	p.time("Up", l.Up)
+	p.time("Down", l.Down)
 	maxGroup := max(nodes, 2) - 1 // a cut leaves a node on the other side, but the default of 1 is always valid
 	if l.Group < 0 || l.Group > maxGroup {
 		p.add("Group is %d, want 0 to %d", l.Group, maxGroup)

@@ -64,8 +64,8 @@ func (l Partitions) Validate(nodes int) error {
 			p.add("Shapes[%d] is %v with %d nodes, want at least %d", i, s, nodes, s.minNodes())
 		}
 	}
-	p.dist("Up", l.Up)
-	p.dist("Down", l.Down)
+	p.time("Up", l.Up)
+	p.time("Down", l.Down)
 	return p.err()
 }
 
@@ -152,8 +152,8 @@ func (l Flapping) Validate(nodes int) error {
 	p := problems{subject: "Flapping"}
 	p.name(l.Name)
 	p.sides(sim.Cut{From: l.From, To: l.To}, nodes)
-	p.dist("Up", l.Up)
-	p.dist("Down", l.Down)
+	p.time("Up", l.Up)
+	p.time("Down", l.Down)
 	return p.err()
 }
 

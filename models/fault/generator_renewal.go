@@ -43,9 +43,9 @@ func (l Renewal) Validate(nodes int) error {
 	}
 	p.degree(l.Kind, l.Degree, nodes)
 	p.nodes("Nodes", l.Nodes, nodes)
-	p.dist("Up", l.Up)
+	p.time("Up", l.Up)
 	if l.Kind != Stop {
-		p.dist("Down", l.Down)
+		p.time("Down", l.Down)
 	} else if l.Down != nil {
 		p.add("Down is %v, want nil: a stopped node is never repaired", l.Down)
 	}

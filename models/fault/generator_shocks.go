@@ -40,8 +40,8 @@ func (l Shocks) Validate(nodes int) error {
 			q.add("Nodes is empty, want at least 1")
 		}
 		q.nodes("Nodes", s.Nodes, nodes)
-		q.dist("Up", s.Up)
-		q.dist("Down", s.Down)
+		q.time("Up", s.Up)
+		q.time("Down", s.Down)
 		q.kind(s.Kind, s.Degree, nodes)
 		q.probability("Hit", s.Hit)
 		p.errs = append(p.errs, q.errs...)

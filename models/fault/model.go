@@ -135,7 +135,7 @@ func (m Model) Next(sim.Time, sim.View, *sim.Rand) (sim.Time, sim.Action, bool) 
 }
 
 // CloneFault returns a fault that generates the model's plan when the run starts. It panics at that point if the model
-// is invalid, so call Validate first.
+// generates too many outages, or invalid ones.
 func (m Model) CloneFault() sim.Fault { return &modelRun{model: m} }
 
 // modelRun is the state of a Model during a run.

@@ -171,8 +171,9 @@ func TestAModelIsAFault(t *testing.T) {
 	require.NotEqual(t, first.Digest, run(t, cfg).Digest)
 }
 
-func TestAModelThatIsNotValidPanicsAtTheStart(t *testing.T) {
-	require.PanicsWithError(t, "fault: Model.Until is 0s, want later than From, 0s", func() { sim.New(world(Model{}, sec)) })
+func TestNewRefusesAnInvalidModel(t *testing.T) {
+	_, err := sim.New(world(Model{}, sec))
+	require.ErrorContains(t, err, "fault: Model.Until is 0s, want later than From, 0s")
 	require.Panics(t, func() { Model{}.Next(0, sim.View{}, nil) }, "without a world")
 }
 

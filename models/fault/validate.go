@@ -43,6 +43,24 @@ func (p *problems) dist(field string, d dist.Dist) {
 	}
 }
 
+// time checks a distribution of times. A mean below a microsecond is almost surely a number that lacks its unit.
+func (p *problems) time(field string, d dist.Dist) {
+	before := len(p.errs)
+	p.dist(field, d)
+	if len(p.errs) > before || isInstant(d) {
+		return
+	}
+	if mean := dist.Mean(d); mean < sim.Microsecond {
+		p.add("%s has a mean of %gns, want at least 1µs; write a time with its unit, as in %g * sim.Second", field, mean, mean)
+	}
+}
+
+// isInstant reports whether a distribution stands for "at once", which Spec.withDefaults writes as 1 ns.
+func isInstant(d dist.Dist) bool {
+	c, ok := d.(dist.Constant)
+	return ok && c.Value <= 1
+}
+
 // nodes checks that a list has only existing nodes, each at most once.
 func (p *problems) nodes(field string, ids []sim.NodeID, nodes int) {
 	seen := make(map[sim.NodeID]bool, len(ids))

@@ -30,7 +30,7 @@ func layers() []struct {
 		{"fifo", &network.FIFO{}},
 		{"bandwidth", &network.Bandwidth{Rate: 1 << 40, Buffer: 1 << 20}},
 		{"synchronous", network.Synchronous{Delta: ms}},
-		{"asynchronous", network.Adversary(nil)},
+		{"asynchronous", adversary(nil)},
 		{"stack", network.Synchronous{Inner: stack(), Delta: ms}},
 	}
 }

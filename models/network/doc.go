@@ -1,6 +1,12 @@
 // Package network models the network between nodes: message delays, loss, duplication, corruption and reordering, and
 // the timing guarantees that a protocol may rely on.
 //
+// [Sync], [Partial] and [Async] return the three textbook timing models, as the flag --network has them:
+//
+//	config.Network = network.Partial(20*time.Second, 10*time.Millisecond)
+//
+// [LAN], [WAN] and [AWS] are ready-made networks with measured delays.
+//
 // Network models wrap one another like middleware. The innermost one is nil, which delivers instantly, and each layer
 // adds one effect. A message passes through the layers from the inside out:
 //
@@ -22,7 +28,7 @@
 // [Asynchronous]. A [Certifier] checks that a run obeyed the model. Partitions are not layers but cuts that the world
 // makes and heals; see [Halves], [Bridge] and [Flapping].
 //
-// [LAN], [WAN] and [AWS] are ready-made networks. [Validate] reports every problem in a stack of layers.
+// [Validate] reports every problem in a stack of layers.
 //
 // # Assumptions
 //

@@ -68,10 +68,10 @@ func models() map[string]network.TimingModel {
 		"synchronous":                    network.Synchronous{Inner: stack(), Delta: 20 * ms},
 		"partially synchronous, unknown": network.PartiallySynchronous{Inner: stack(), Delta: network.DrawDelta(1, 10*ms, 90*ms)},
 		"partially synchronous, GST": network.PartiallySynchronous{
-			Inner: stack(), Before: network.Adversary(stack()), Delta: 20 * ms, GST: at(250 * ms)},
+			Inner: stack(), Before: adversary(stack()), Delta: 20 * ms, GST: at(250 * ms)},
 		"partially synchronous, losing": network.PartiallySynchronous{
 			Inner: stack(), Before: network.Loss{P: 0.5}, Delta: 20 * ms, GST: at(250 * ms), EarlyLoss: true},
-		"asynchronous": network.Adversary(stack()),
+		"asynchronous": adversary(stack()),
 	}
 }
 
@@ -297,5 +297,14 @@ network: Latency.Law is nil, want a distribution`, network.Validate(n))
 	holds(t, network.Validate(nil) == nil)
 	for name, good := range models() {
 		holds(t, network.Validate(good) == nil, name)
+	}
+}
+
+// adversary returns an asynchronous network that uses all of its tools.
+func adversary(inner sim.Network) *network.Asynchronous {
+	return &network.Asynchronous{
+		Inner: inner,
+		Held:  0.1, Starved: 0.05, Starvation: time.Second,
+		Reversed: 0.2, Window: 100 * time.Millisecond,
 	}
 }

@@ -102,3 +102,15 @@ func TestHuntWarnsBeforeItRepeatsHandlers(t *testing.T) {
 	require.Regexp(t, `(?m)^TestHunt: .*there twice; `+warning, printed)
 	require.Contains(t, printed, "every step:\n  0s       n0 starts")
 }
+
+func TestNoRerunsRunsHandlersOnlyInTrueStates(t *testing.T) {
+	for _, noReruns := range []bool{false, true} {
+		var corruptions atomic.Int64
+		cfg := ledgers(func() { corruptions.Add(1) })
+		options := HuntOptions{Events: smallBudget, NoReruns: noReruns}
+		h, err := newHunt(&fakeT{name: "TestHunt"}, cfg, options, harness.Request{})
+		require.NoError(t, err)
+		require.ErrorContains(t, h.run(), "an entry is there twice")
+		require.Equal(t, noReruns, corruptions.Load() == 0)
+	}
+}

@@ -51,7 +51,7 @@ func (s *swarm) storyOf(f *finding) *story {
 	if f.story != nil && f.story.outcome == f.Best.Outcome {
 		return f.story
 	}
-	run := s.timeline(f, timeline.NewWatcher)
+	run := s.timeline(f, s.newWatcher)
 	if s.request.Verbose {
 		s.logAtOnce(strings.Join(s.transcript(f, run), "\n"))
 	}
@@ -120,9 +120,16 @@ func (s *swarm) heading(f *finding) string {
 // transcript returns every step of a finding's timeline, also those of the lower layers.
 func (s *swarm) transcript(f *finding, run *timeline.Run) []string {
 	if run.Watcher.HasFolded() {
-		run = s.unfoldedTimeline(f, timeline.NewWatcher)
+		run = s.unfoldedTimeline(f, s.newWatcher)
 	}
 	return run.Transcript()
+}
+
+func (s *swarm) newWatcher(from, last uint64) *timeline.Watcher {
+	if s.noReruns {
+		return timeline.NewPassiveWatcher(from, last)
+	}
+	return timeline.NewWatcher(from, last)
 }
 
 // timeline repeats the minimized run of a finding. If that fails, the result has no lines.

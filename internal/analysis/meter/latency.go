@@ -7,6 +7,7 @@ import (
 
 	"lightcone/internal/stats"
 	"lightcone/protocols/declare"
+	"lightcone/sim"
 	"lightcone/sim/check"
 	"lightcone/sim/measure"
 )
@@ -185,6 +186,13 @@ func AlsoCalled(name string) string {
 		return MaximumName
 	}
 	return name
+}
+
+// Period sums the latencies of the operations in one period of a run.
+type Period struct {
+	From sim.Time
+	Sum  float64 // in milliseconds
+	N    int
 }
 
 // Milliseconds converts a duration to milliseconds.

@@ -122,7 +122,7 @@ func (r *reader) isTimely() bool {
 	return r.Network.Timing != nil || r.assumed.MaxDelay > 0 && !endsInTime
 }
 
-func (r *reader) loses() bool { return r.network.Loss != nil && *r.network.Loss > 0 }
+func (r *reader) loses() bool { return r.network.LosesIndependently() }
 
 func isRandomPartition(f *scenario.Fault) bool {
 	return f.Kind == "partition" && isRecurring(f) && !NamesNodes(f)

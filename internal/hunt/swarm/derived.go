@@ -71,7 +71,7 @@ func (s written) holds(key string) bool {
 // untimely reports whether the scenario lets a message be delayed indefinitely. If every message is delivered, the
 // protocol may rely on a bound on the delay.
 func (s written) untimely() bool {
-	losesOrPauses := s.Document().Given("network.loss") != nil || s.hasFault("partition") || s.hasFault("pause")
+	losesOrPauses := s.Network.LosesIndependently() || s.hasFault("partition") || s.hasFault("pause")
 	return s.Network.Timing == nil && s.assumed.MaxDelay == 0 && losesOrPauses
 }
 

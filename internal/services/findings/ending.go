@@ -11,8 +11,8 @@ import (
 
 // Stuck explains in one sentence why a system has not recovered by the end of a run. It returns "" if the system
 // recovered, had no fault, or was overloaded before the first fault.
-func Stuck(record *services.Record) string {
-	c := read(record).analysis()
+func (a Analysis) Stuck() string {
+	c := a.c
 	if !c.hasRecoveryTime() {
 		return ""
 	}

@@ -56,7 +56,7 @@ func TestRecoveryTakesAsLongAsAFluidDrains(t *testing.T) {
 	for want, tr := range map[float64]trial{5 * (100 - 20) / (200 - 100): patient, 5 * (300 - 200) / (200 - 100): burst()} {
 		r := tr.run()
 		require.InDelta(t, want, named(t, findings.Analyze(r).Measures(), findings.RecoveryName).Value, 0.25)
-		require.Empty(t, findings.Stuck(r))
+		require.Empty(t, findings.Analyze(r).Stuck())
 	}
 	list := findings.Analyze(storm().run()).Measures()
 	require.Zero(t, named(t, list, findings.RecoveredName).Value)

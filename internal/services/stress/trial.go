@@ -107,7 +107,7 @@ func (t *Test) run(s *scenario.Scenario, c *Case, seed uint64) (*trial, error) {
 		if r.Recovers = new(recovered == 1); *r.Recovers {
 			r.Recovery = metric(o, findings.RecoveryName)
 		} else {
-			r.Stuck = findings.Stuck(record)
+			r.Stuck = findings.Analyze(record).Stuck()
 		}
 	}
 	for _, v := range slices.Backward(o.Verdicts) {

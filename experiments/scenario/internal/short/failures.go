@@ -11,6 +11,8 @@ import (
 
 	"lightcone/internal/input/amount"
 	"lightcone/internal/input/document"
+	"lightcone/models/dist"
+	"lightcone/models/fault"
 )
 
 // failureLevels are the keys of failures. The first two are the levels of the domains that sites expands to.
@@ -44,13 +46,20 @@ func (x *expander) failures() {
 		if !ok {
 			continue
 		}
-		rates := generated(fmt.Sprintf("{up: exponential(mean=%s), down: exponential(mean=%s)}", amount.Short(mtbf), amount.Short(mttr)), k.Value)
+		crashes := fault.RandomCrashes(mtbf, mttr)
+		rates := generated(fmt.Sprintf("{up: %s, down: %s}", meanTimeKey(crashes.Up), meanTimeKey(crashes.Down)), k.Value)
 		if k.Name == "server" {
 			x.addServerFailures(rates)
 		} else {
 			x.addDomainFailures(k, path, rates)
 		}
 	}
+}
+
+// meanTimeKey writes a distribution of fault.RandomCrashes.
+func meanTimeKey(d dist.Dist) string {
+	mean := time.Duration(d.(dist.Exponential).Mean)
+	return fmt.Sprintf("exponential(mean=%s)", amount.Short(mean))
 }
 
 // readRates reads "down for / every", or a mapping with mttr and mtbf.

@@ -1,7 +1,6 @@
 package short
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -59,7 +58,7 @@ func (x *expander) completePreset() {
 	latency := network.Get("latency")
 	delta := durationOf(timing.Get("delta"))
 	if x.preset.isOurs("network.latency") && latency != nil && delta > 0 {
-		*latency = *generated(fmt.Sprintf(`"uniform(0s, %s)"`, amount.Short(delta)), latency)
+		*latency = *generated(delaysWithin(delta), latency)
 	}
 
 	gst := timing.Get("gst")

@@ -1,18 +1,17 @@
-package sweep
+package services
 
 import (
 	"slices"
 
 	"lightcone/experiments/scenario"
-	"lightcone/internal/services"
 	"lightcone/internal/services/findings"
 	model "lightcone/internal/services/model"
 )
 
-// whyStuck explains why a system of services has not recovered after its faults ended. It returns "" for any other run.
-func whyStuck(o *scenario.Outcome) string {
-	if r := services.RecordOf(o); r != nil && faultsOver(r) && !stillRecurring(o.Plan.Scenario, r) {
-		return findings.Stuck(r)
+// whyStuck explains why a system has not recovered after its faults ended. It returns "" for any other run.
+func whyStuck(s *scenario.Scenario, r *model.Record, analysis findings.Analysis) string {
+	if faultsOver(r) && !stillRecurring(s, r) {
+		return analysis.Stuck()
 	}
 	return ""
 }
