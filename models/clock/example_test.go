@@ -2,6 +2,7 @@ package clock_test
 
 import (
 	"fmt"
+	"log"
 	"time"
 
 	"lightcone/models/clock"
@@ -10,10 +11,10 @@ import (
 
 // A clock that is 20 ppm slow loses 1.728 s a day.
 func ExampleDrift() {
-	day := sim.Time(24 * time.Hour)
+	const day = 24 * sim.Hour
 	slow := clock.Drift{By: -20 * clock.PPM}
-	fmt.Println(slow.Read(day).Sub(sim.Local(day)))
-	fmt.Println(slow.When(sim.Local(time.Second)))
+	fmt.Println(slow.Read(day).Sub(day))
+	fmt.Println(slow.When(sim.Second))
 	// Output:
 	// -1.728s
 	// 1.000020001s
@@ -23,10 +24,10 @@ func ExampleDrift() {
 func ExampleSample() {
 	// The client's clock reads 100 ms when the query leaves, and the server's clock is 7 ms ahead.
 	s := clock.Sample{
-		T1: sim.Local(100 * time.Millisecond),
-		T2: sim.Local(137 * time.Millisecond),
-		T3: sim.Local(137 * time.Millisecond),
-		T4: sim.Local(140 * time.Millisecond),
+		T1: 100 * sim.Millisecond,
+		T2: 137 * sim.Millisecond,
+		T3: 137 * sim.Millisecond,
+		T4: 140 * sim.Millisecond,
 	}
 	fmt.Println("offset", s.Offset(), "delay", s.Delay())
 	fmt.Println("wrong by", clock.AsymmetryError(30*time.Millisecond, 10*time.Millisecond))
@@ -35,4 +36,31 @@ func ExampleSample() {
 	// offset 17ms delay 40ms
 	// wrong by 10ms
 	// at most 10ms
+}
+
+// A Spec gives each node of a run its clock. Both nodes sleep for a minute, and the one with the fast clock wakes first.
+func ExampleSpec() {
+	clocks := clock.Spec{Drifts: []clock.PPB{-100 * clock.PPM, 100 * clock.PPM}}
+	w, err := sim.New(sim.Config{
+		Nodes: 2,
+		Clock: clocks.Clock,
+		New: func(sim.NodeID) sim.Process {
+			return sim.Script(func(s *sim.Line) {
+				s.Sleep(sim.Minute)
+				s.Notef("wakes")
+			})
+		},
+		Observers: []sim.Observer{sim.ObserverFunc(func(e *sim.Event) {
+			if e.Kind == sim.Note {
+				fmt.Println(e.Node, e.Value, "at true time", e.Time)
+			}
+		})},
+	})
+	if err != nil {
+		log.Fatal(err)
+	}
+	w.Run()
+	// Output:
+	// n1 wakes at true time 59.9940006s
+	// n0 wakes at true time 1m0.006000601s
 }

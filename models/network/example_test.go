@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"lightcone/models/network"
+	"lightcone/protocols/pingpong"
 	"lightcone/sim"
 )
 
@@ -44,4 +45,26 @@ func ExampleMatrix_RTT() {
 	// Output:
 	// 85.6ms <nil>
 	// 0s network: region is "us-esat-1", want one of the 19 regions in the matrix; the nearest is "us-east-1"
+}
+
+// A network is a field of sim.Config, and one network can wrap another. Ping-pong needs retries once a LAN loses messages.
+func ExampleLoss() {
+	for _, n := range []sim.Network{network.LAN(), network.Loss{P: 0.2, Inner: network.LAN()}} {
+		world, err := sim.New(sim.Config{
+			Seed:    1,
+			Nodes:   2,
+			New:     func(sim.NodeID) sim.Process { return &pingpong.Process{Rounds: 100, Retry: 50 * sim.Millisecond} },
+			Network: n,
+		})
+		if err != nil {
+			fmt.Println(err)
+			return
+		}
+		world.Run()
+		p := world.View().Process(0).(*pingpong.Process)
+		fmt.Println(p.Round, "rounds took", p.Asked, "pings")
+	}
+	// Output:
+	// 100 rounds took 100 pings
+	// 100 rounds took 130 pings
 }

@@ -23,17 +23,6 @@ func pingPongConfig() sim.Config {
 	}
 }
 
-// Most tests of a protocol are this one call.
-func ExampleHunt() {
-	var t *testing.T // that of the test
-
-	simtest.Hunt(t, sim.Config{
-		Nodes:      2,
-		New:        func(sim.NodeID) sim.Process { return &pingpong.Process{Rounds: 10, Retry: 50 * time.Millisecond} },
-		Properties: pingpong.Properties(),
-	}, simtest.HuntOptions{})
-}
-
 // A failed assertion is a violation, so the hunt minimizes its run.
 func ExampleAssertions() {
 	var t *testing.T // that of the test

@@ -1,0 +1,4 @@
+protocol: pingpong
+nodes: 2
+duration: 10s
+network: {loss: 10%}
