@@ -46,7 +46,7 @@ func ExampleParse_error() {
 }
 
 func ExampleFormat() {
-	distribution := dist.Shifted{Of: dist.Exponential{Mean: 1500}, By: 2e6}
+	distribution := dist.Shifted{Of: dist.Exponential{Mean: 1.5 * sim.Microsecond}, By: 2 * sim.Millisecond}
 	fmt.Println(dist.Format(distribution, dist.Durations))
 	fmt.Println(distribution)
 	// Output:

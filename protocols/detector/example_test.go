@@ -18,8 +18,8 @@ func Example() {
 		New:     func(sim.NodeID) sim.Process { return detector.New(c) },
 		Network: sim.ConstantDelay(10 * time.Millisecond),
 		Drop:    []sim.MessageName{{From: 1, To: 0, K: 3}},
-		Faults:  []sim.Fault{sim.Schedule{{Time: sim.Time(time.Second), Action: sim.Crash{Node: 1}}}},
-		Until:   sim.Time(2 * time.Second),
+		Faults:  []sim.Fault{sim.Schedule{{Time: sim.Second, Action: sim.Crash{Node: 1}}}},
+		Until:   2 * sim.Second,
 		Observers: []sim.Observer{quality, sim.ObserverFunc(func(e *sim.Event) {
 			switch e.Kind {
 			case sim.Note:

@@ -2,7 +2,6 @@ package etcdraft_test
 
 import (
 	"fmt"
-	"time"
 
 	"lightcone/protocols/consensus"
 	"lightcone/protocols/etcdraft"
@@ -29,8 +28,8 @@ func Example() {
 		}
 		return sim.Nobody, nil
 	}
-	for _, until := range []time.Duration{time.Second, 2 * time.Second} {
-		if err := world.RunUntil(sim.Time(until)); err != nil {
+	for _, until := range []sim.Time{sim.Second, 2 * sim.Second} {
+		if err := world.RunUntil(until); err != nil {
 			panic(err)
 		}
 		id, p := leader()

@@ -10,7 +10,7 @@
 //		New:        gossip.New(cfg),
 //		Network:    sim.ConstantDelay(10 * time.Millisecond),
 //		Naming:     sim.PerSender,
-//		Until:      sim.Time(time.Minute),
+//		Until:      sim.Minute,
 //		Properties: cfg.Properties(),
 //	})
 //

@@ -28,8 +28,8 @@ func Example() {
 			return kv.NewClient(client)
 		},
 		Network:    sim.ConstantDelay(time.Millisecond),
-		Faults:     []sim.Fault{sim.Schedule{{Time: sim.Time(100 * time.Millisecond), Action: sim.Crash{Node: 1}}}},
-		Until:      sim.Time(2 * time.Second),
+		Faults:     []sim.Fault{sim.Schedule{{Time: 100 * sim.Millisecond, Action: sim.Crash{Node: 1}}}},
+		Until:      2 * sim.Second,
 		Properties: cfg.Properties(),
 		Observers:  []sim.Observer{watch},
 	})

@@ -40,7 +40,7 @@ func Example() {
 			}
 			return servers(id)
 		},
-		Until:      sim.Time(500 * ms),
+		Until:      500 * sim.Millisecond,
 		Properties: consensus.Properties(3),
 		Observers: []sim.Observer{sim.ObserverFunc(func(e *sim.Event) {
 			if e.Kind == sim.Note {

@@ -63,11 +63,11 @@ func queue() check.Machine[[]string, queueOp, string] {
 // The queue returns its second element before its first (Herlihy & Wing 1990, figure 1b).
 func ExampleLinearizableTo() {
 	report := check.LinearizableTo(queue(), []check.Call[queueOp, string]{
-		{Client: 1, In: "x", Outcome: check.OK, Invoke: 0, Return: 10},
-		{Client: 2, In: "y", Outcome: check.OK, Invoke: 20, Return: 30},
-		{Client: 1, In: "", Out: "y", Outcome: check.OK, Invoke: 40, Return: 50},
+		{Client: 1, In: "x", Outcome: check.OK, Invoke: 0, Return: 10 * sim.Millisecond},
+		{Client: 2, In: "y", Outcome: check.OK, Invoke: 20 * sim.Millisecond, Return: 30 * sim.Millisecond},
+		{Client: 1, In: "", Out: "y", Outcome: check.OK, Invoke: 40 * sim.Millisecond, Return: 50 * sim.Millisecond},
 	}, check.Options{})
 	fmt.Println(report)
 	// Output:
-	// linearizable: violated: c1  at 40ns..50ns cannot have returned y after the preceding operations
+	// linearizable: violated: c1  at 40ms..50ms cannot have returned y after the preceding operations
 }

@@ -15,7 +15,7 @@ import (
 
 // The second outage outlasts the run, so the mean is only a lower bound.
 func ExampleStopwatch() {
-	const second = sim.Time(time.Second)
+	const second = sim.Second
 	var outage measure.Stopwatch
 	outage.Start(2 * second)
 	outage.Start(3 * second) // a second failure during the same outage

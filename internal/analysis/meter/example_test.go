@@ -13,7 +13,7 @@ import (
 
 // An operation that succeeds just after the end counts as pending, but does not lower availability.
 func ExampleSeenUntil() {
-	end := sim.Time(time.Second)
+	const end sim.Time = sim.Second
 	invoked := end.Add(-100 * time.Millisecond)
 	returned := end.Add(200 * time.Millisecond)
 	history := check.History{{Client: 1, Outcome: check.OK, Invoke: invoked, Return: returned}}

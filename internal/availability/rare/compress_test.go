@@ -19,7 +19,7 @@ func ExampleCompress() {
 	if err != nil {
 		panic(err)
 	}
-	short, m, err := rare.Compress(plan, sim.Time(48*time.Hour), 4*time.Second)
+	short, m, err := rare.Compress(plan, 48*sim.Hour, 4*time.Second)
 	if err != nil {
 		panic(err)
 	}

@@ -237,7 +237,7 @@ func Example() {
 	if err != nil {
 		panic(err)
 	}
-	cfg := sim.Config{Until: sim.Time(time.Minute)}
+	cfg := sim.Config{Until: sim.Minute}
 	m.Configure(&cfg)
 	w, _ := sim.New(cfg)
 	stats := m.Books(w, cfg.Until)

@@ -58,7 +58,7 @@ func cluster(bug kvhttp.Bug) func(*clustertest.Cluster) {
 				return nil
 			})
 		}
-		steps := fault.WallSteps{Every: dist.Exponential{Mean: float64(faultsEnd)}, By: dist.Uniform{Lo: -2e9, Hi: 2e9}}
+		steps := fault.WallSteps{Every: dist.Exponential{Mean: float64(faultsEnd)}, By: dist.Uniform{Lo: -2 * sim.Second, Hi: 2 * sim.Second}}
 		chaos := fault.Chaos(faultsEnd, nil)
 		chaos.Laws = append(chaos.Laws, steps)
 		c.Faults = []sim.Fault{chaos}

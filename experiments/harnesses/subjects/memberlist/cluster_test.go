@@ -123,7 +123,7 @@ func (k *cluster) calm() bool { return clustertest.Now() > sim.Time(k.faultsEnd)
 // randomNetwork reorders, loses and duplicates packets until the faults end.
 func (k *cluster) randomNetwork() sim.Network {
 	slowest := pick(2*time.Millisecond, k.config.ProbeTimeout)
-	delay := network.Latency{Law: dist.Uniform{Lo: 5e5, Hi: float64(slowest)}}
+	delay := network.Latency{Law: dist.Uniform{Lo: 500 * sim.Microsecond, Hi: float64(slowest)}}
 	lag := dist.Exponential{Mean: float64(k.config.ProbeInterval)}
 	return network.Phases{
 		{Network: network.Loss{P: pick(0, 0.02, 0.2), Inner: network.Duplicate{P: pick(0, 0.1), Lag: lag, Inner: delay}}},

@@ -65,8 +65,8 @@ func setup(c *clustertest.Cluster) {
 // randomNetwork reorders, loses and duplicates packets until the faults end.
 func randomNetwork() sim.Network {
 	slowest := pick(2*time.Millisecond, 200*time.Millisecond)
-	delay := network.Latency{Law: dist.Uniform{Lo: float64(time.Millisecond / 2), Hi: float64(slowest)}}
-	duplicates := network.Duplicate{P: pick(0, 0.1), Lag: dist.Exponential{Mean: float64(time.Second)}, Inner: delay}
+	delay := network.Latency{Law: dist.Uniform{Lo: 500 * sim.Microsecond, Hi: float64(slowest)}}
+	duplicates := network.Duplicate{P: pick(0, 0.1), Lag: dist.Exponential{Mean: sim.Second}, Inner: delay}
 	return network.Phases{
 		{Network: network.Loss{P: pick(0, 0.02, 0.2), Inner: duplicates}},
 		{From: sim.Time(faultsEnd), Network: sim.ConstantDelay(time.Millisecond)},

@@ -20,7 +20,7 @@ func TestModelCheck(t *testing.T) {
 		Nodes:      3,
 		New:        func(sim.NodeID) sim.Process { return &Process{Params: defaults()} },
 		Properties: properties(),
-		Until:      sim.Time(290 * time.Millisecond),
+		Until:      290 * sim.Millisecond,
 	}, explore.Options{
 		Budget: explore.Budget{Pauses: 1},
 		Delay: func(_, _ sim.NodeID) explore.Window {
