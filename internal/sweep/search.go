@@ -69,6 +69,10 @@ func (h *search) check() error {
 		problems = append(problems, f.Key.Value.Problem(document.Member("$.vary", f.Name), fmt.Sprintf("a search for each of %d settings", n),
 			fmt.Sprintf("at most %d combinations of the other factors", maxSearches)))
 	}
+	if len(s.Baseline) > 0 {
+		problems = append(problems, s.Document().Get("baseline").Problem("$.baseline", "a baseline in a search",
+			"only one of them: each series tries other values, so no runs can be paired"))
+	}
 	if seeds.Count == 0 {
 		problems = append(problems, s.Document().Get("seeds").Problem("$.seeds", "a precision in a search",
 			"a number of seeds for its first round; the search adds seeds where it needs them"))

@@ -45,6 +45,9 @@ func Sweep(c *scenario.Catalog, r Request) (w *sweep.Sweep, forStress []string, 
 	if err != nil {
 		return nil, nil, err
 	}
+	if err := refuseOwnSearches(entries, r); err != nil {
+		return nil, nil, err
+	}
 	goals, forStress := goalsOf(entries, r)
 	text, options, err := write(c, r, entries, goals)
 	if err != nil {
@@ -69,6 +72,22 @@ func Sweep(c *scenario.Catalog, r Request) (w *sweep.Sweep, forStress []string, 
 	}
 	w.DefaultDuration = true
 	return w, forStress, nil
+}
+
+// refuseOwnSearches reports a file that searches a range. A comparison leaves out a file's factors, so it would judge the
+// file's goals at one value, which the file never asked about.
+func refuseOwnSearches(entries []entry, r Request) error {
+	for _, e := range entries {
+		if !e.isScenario() || e.scenario.Vary.Searched() < 0 {
+			continue
+		}
+		key := e.scenario.Vary[e.scenario.Vary.Searched()].Name
+		isSet := slices.ContainsFunc(r.Options.Set, func(set string) bool { return precedence.Path(set) == key })
+		if !isSet && !isVaried(r, key) {
+			return fmt.Errorf("lightcone: %s searches a range of %s, want --vary %[2]s=FROM..TO to search it for each protocol, or --set %[2]s=VALUE", e.arg, key)
+		}
+	}
+	return nil
 }
 
 // goalsOf returns the goals of all entries, which a comparison judges for each of them. The flag --goal replaces them.
