@@ -107,10 +107,10 @@ func counters(sim.NodeID) sim.Process { return &counter{} }
 // A crash discards the process but not its persisted state.
 func ExampleSchedule() {
 	w, _ := sim.New(sim.Config{
-		Nodes: 1, New: counters, Until: sim.Time(10 * time.Second), Observers: []sim.Observer{printNotes},
+		Nodes: 1, New: counters, Until: 10 * sim.Second, Observers: []sim.Observer{printNotes},
 		Faults: []sim.Fault{sim.Schedule{
-			{Time: sim.Time(3500 * time.Millisecond), Action: sim.Crash{Node: 0}},
-			{Time: sim.Time(5 * time.Second), Action: sim.Recover{Node: 0}},
+			{Time: 3500 * sim.Millisecond, Action: sim.Crash{Node: 0}},
+			{Time: 5 * sim.Second, Action: sim.Recover{Node: 0}},
 		}},
 	})
 	w.Run()
@@ -150,7 +150,7 @@ func ExampleProperty() {
 // A fork answers a what-if question: it starts as a copy of the world and then runs independently.
 func ExampleWorld_Fork() {
 	w, _ := sim.New(sim.Config{Nodes: 1, New: counters})
-	w.RunUntil(sim.Time(2500 * time.Millisecond))
+	w.RunUntil(2500 * sim.Millisecond)
 	fork, err := w.Fork()
 	if err != nil {
 		fmt.Println(err)
@@ -158,7 +158,7 @@ func ExampleWorld_Fork() {
 	}
 	fork.Act(sim.Crash{Node: 0})
 	for _, x := range []*sim.World{w, fork} {
-		x.RunUntil(sim.Time(5 * time.Second))
+		x.RunUntil(5 * sim.Second)
 		v, _ := x.View().Durable(0, "n")
 		fmt.Println(v)
 	}
@@ -200,10 +200,10 @@ func ExampleWorld_Act() {
 	defer w.Close()
 	w.RunUntil(0)
 	w.Act(sim.Cut{Name: "cable", From: []sim.NodeID{0}, To: []sim.NodeID{1}})
-	w.RunUntil(sim.Time(time.Second))
+	w.RunUntil(sim.Second)
 	w.Act(sim.Heal{Name: "cable"})
 	w.Inject(0, 1, "anybody there?")
-	w.RunUntil(sim.Time(2 * time.Second))
+	w.RunUntil(2 * sim.Second)
 	stats := w.View().Stats()
 	fmt.Println(stats.Dropped[sim.Partition], "lost in the partition,", stats.Delivered, "delivered")
 	// Output:
@@ -233,7 +233,7 @@ func ExampleWorld_Detach() {
 	if err != nil {
 		panic(err)
 	}
-	if err := w.RunUntil(sim.Time(time.Millisecond)); err != nil {
+	if err := w.RunUntil(sim.Millisecond); err != nil {
 		panic(err)
 	}
 	w.Detach()

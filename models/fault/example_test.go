@@ -13,10 +13,10 @@ import (
 func ExampleModel_Draw() {
 	model := fault.Model{
 		Laws: []fault.Law{
-			fault.Renewal{Nodes: []sim.NodeID{2}, Up: dist.Constant{Value: 2e9}, Down: dist.Constant{Value: 5e8}},
-			fault.Once{At: sim.Time(3 * time.Second), For: time.Second, Action: sim.Cut{Name: "halves", From: []sim.NodeID{0, 1}, To: []sim.NodeID{2, 3, 4}}},
+			fault.Renewal{Nodes: []sim.NodeID{2}, Up: dist.Constant{Value: 2 * sim.Second}, Down: dist.Constant{Value: 500 * sim.Millisecond}},
+			fault.Once{At: 3 * sim.Second, For: time.Second, Action: sim.Cut{Name: "halves", From: []sim.NodeID{0, 1}, To: []sim.NodeID{2, 3, 4}}},
 		},
-		Until: sim.Time(5 * time.Second),
+		Until: 5 * sim.Second,
 	}
 	plan, err := model.Draw(1, 5)
 	if err != nil {
