@@ -281,7 +281,7 @@ checks:
 
   - name: calibration
     about: how often a sweep's intervals, bounds and sentences are wrong, or miss an effect
-    protects: docs/statistics.md#comparisons
+    protects: docs/reference/statistics.md#comparisons
     changes:
       - statistics
     level: soak
@@ -290,7 +290,7 @@ checks:
     steps: [{test: ./experiments/tests/calibration, tier: full, flags: -skip Goal}]
   - name: goals
     about: how often a sweep calls a goal met that the truth misses by a fifth, or meets by a factor of two; 300 random questions keep seven relations between verdicts, sound setups meet their goals, 300 met goals are recomputed from the histories, and 300 verdicts ignore the order of sites and the other points
-    protects: docs/goals.md#meeting-a-goal
+    protects: docs/reference/goals.md#meeting-a-goal
     changes:
       - how a sweep or stress judges a goal, or a note that can block one
     level: soak
@@ -301,7 +301,7 @@ checks:
       - {test: ./cmd/command, tier: full, run: ^TestGoalRelations$ ^TestGoalsOfSoundSetups ^TestMetGoalsHoldInTheHistory ^TestVerdictsIgnoreOrderAndNeighbors ^TestOrderOfSites}
   - name: limits
     about: 20 searches for each of six noisy questions, and two for an exact one, bracket the true limits
-    protects: docs/goals.md#searching-a-range
+    protects: docs/reference/goals.md#searching-a-range
     changes:
       - how a search chooses its values, or how a sweep judges a goal
     level: soak
@@ -320,7 +320,7 @@ checks:
     steps: [{test: ./experiments/examples/shardkv, tier: full}]
   - name: recovery
     about: the stores carry their load and recover, also from gray failures, in 100 random settings each; no default moves a mean, and worse conditions never help
-    protects: docs/evidence.md#models-and-checkers
+    protects: docs/evidence/models-and-checkers.md
     changes:
       - a store, Multi-Paxos or PBFT
       - a default of a starter or of a short form
@@ -330,7 +330,7 @@ checks:
     steps: [{test: ./experiments/tests/recovery, tier: full, run: Recovery Starter}]
   - name: alarms
     about: 10,000 random scenarios of each protocol raise no false alarm
-    protects: docs/evidence.md#finding-bugs
+    protects: docs/evidence/finding-bugs.md
     changes:
       - a protocol, a check or the hunt
     level: soak
@@ -373,7 +373,7 @@ checks:
     steps: [{test: ./internal/deployment, tier: full, run: RandomLayouts}]
   - name: downtime
     about: the downtime per year agrees with the exact diagram for 100 random layouts and rates, and with plain runs of each store; sweep and stress agree for 200 deployments
-    protects: docs/deployments.md#downtime-per-year
+    protects: docs/howto/place-servers.md#downtime-per-year
     changes:
       - sites, round trips, or stress for a store
     level: soak
@@ -406,7 +406,7 @@ checks:
     steps: [{test: ., dir: experiments/harnesses/etcd-library}]
   - name: claims
     about: the statements about services, by experiment on 500 random graphs
-    protects: docs/evidence.md#models-and-checkers
+    protects: docs/evidence/models-and-checkers.md
     changes:
       - the output for a system of services
     level: soak
@@ -415,7 +415,7 @@ checks:
     steps: [{test: ./internal/services, tier: full, run: RandomGraphs}]
   - name: swarm
     about: every planted bug is found without hints, and 10,000 runs of each correct protocol pass
-    protects: docs/evidence.md#finding-bugs
+    protects: docs/evidence/finding-bugs.md
     changes:
       - a protocol, a check or the hunt
     level: soak
@@ -430,7 +430,7 @@ checks:
             grep -v '^etcdraft:.* election safety at seed [0-9]*$'
   - name: relations
     about: the relations between metrics of duration and of availability, for every protocol and fault; each store's metrics agree with its history and its message delays; pairs of faults and block diagrams agree with their oracles
-    protects: docs/evidence.md#models-and-checkers
+    protects: docs/evidence/models-and-checkers.md
     changes:
       - a metric of time or availability, or what a fault stops
       - a kind of fault, or the command availability
@@ -489,7 +489,7 @@ checks:
     steps: [{test: ./cmd/internal/settingscheck, tier: full}]
   - name: coverage
     about: how often the confidence intervals of a queue contain the true value
-    protects: docs/statistics.md#confidence-intervals
+    protects: docs/reference/statistics.md#confidence-intervals
     changes:
       - statistics
     level: soak
@@ -497,7 +497,7 @@ checks:
     steps: [{test: ./experiments/tests, tier: full, run: IntervalsCoverAtEveryLoad}]
   - name: checkers
     about: the checkers of transactions against brute force, on 10,000 histories of each kind
-    protects: docs/evidence.md#models-and-checkers
+    protects: docs/evidence/models-and-checkers.md
     changes:
       - Maelstrom's workloads, a lockstep shim, the runtime patch or the transaction checker
     level: soak
@@ -516,25 +516,25 @@ checks:
       - {test: ./experiments/tests, tier: full, run: ^TestVeryWrong$}
   - name: large-samples/models
     about: the models and the checkers against their formulas and oracles
-    protects: docs/evidence.md#models-and-checkers
+    protects: docs/evidence/models-and-checkers.md
     level: soak
     minutes: 4
     steps: [{test: "./models/... ./internal/availability/{rare,renewal} ./internal/stats/queueing ./sim/check ./internal/host/simfs", tier: full}]
   - name: large-samples/protocols
     about: the protocols against their formulas and papers
-    protects: docs/evidence.md#models-and-checkers
+    protects: docs/evidence/models-and-checkers.md
     level: soak
     minutes: 8
     steps: [{test: ./protocols/... ./internal/analysis/meter ./internal/services/model, tier: full}]
   - name: large-samples/intervals
     about: the coverage of the confidence intervals of latencies, at every load and length of a run
-    protects: docs/statistics.md#confidence-intervals
+    protects: docs/reference/statistics.md#confidence-intervals
     level: soak
     minutes: 6
     steps: [{test: ./internal/services/findings ./experiments/result, tier: full}]
   - name: large-samples/studies
     about: every planted bug in its own scenario, and a copy of every study
-    protects: docs/evidence.md#finding-bugs
+    protects: docs/evidence/finding-bugs.md
     changes:
       - how a study is selected or swept
     level: soak
@@ -542,7 +542,7 @@ checks:
     steps: [{test: ./experiments/tests, tier: full, run: ^TestBugsAreCaught$ ^TestFigures$}]
   - name: fixes
     about: replay confirms the fixes of ten planted bugs, and rejects thirty other edits
-    protects: docs/failures.md#confirming-a-fix
+    protects: docs/reference/failures.md#confirming-a-fix
     changes:
       - how a fix is confirmed
     level: soak
@@ -550,7 +550,7 @@ checks:
     steps: [{test: ./experiments/tests, tier: full, run: RealFixes}]
   - name: published
     about: simtest.Hunt on ten published bugs, and on their fixed protocols
-    protects: docs/evidence.md#finding-bugs
+    protects: docs/evidence/finding-bugs.md
     changes:
       - internal/search/adversary, or simtest.Hunt
     level: soak
@@ -558,7 +558,7 @@ checks:
     steps: [{test: ./sim/simtest, tier: full, run: Published}]
   - name: deep-bugs
     about: the default hunt of a store on ten published bugs of EPaxos in five ranges of seeds, and on the correct protocol
-    protects: docs/evidence.md#finding-bugs
+    protects: docs/evidence/finding-bugs.md
     changes:
       - internal/search/adversary, or kvtest
     level: soak
@@ -566,7 +566,7 @@ checks:
     steps: [{test: ./sim/simtest, tier: full, run: DeepBugs}]
   - name: minimizing
     about: the sizes of minimized failures, and that they keep to their fault models
-    protects: docs/evidence.md#finding-bugs
+    protects: docs/evidence/finding-bugs.md
     changes:
       - internal/search/restage, or search.Minimize
     level: soak
@@ -577,7 +577,7 @@ checks:
       - {test: ./internal/hunt, tier: full, run: MinimizedRunsKeep}
   - name: disguises
     about: the published protocols with unrelated timers, and other changes that must not affect the verdict
-    protects: docs/evidence.md#finding-bugs
+    protects: docs/evidence/finding-bugs.md
     changes:
       - internal/search/adversary, or simtest.Hunt
     level: soak
@@ -587,7 +587,7 @@ checks:
       - {test: ./sim/simtest, tier: full, run: Disguised/.*/plain, flags: -under-main}
   - name: explore
     about: the untimed model checker on the published bugs and Raft, and against Spin
-    protects: sim/explore/README.md#measured-results
+    protects: docs/evidence/finding-bugs.md#measured-results
     changes:
       - internal/search/untimed, or sim.Solo
     level: soak
@@ -606,7 +606,7 @@ checks:
     steps: [{test: ./notebooks/solutions/..., tier: full, run: Mutants OtherDesigns PlausibleMistakes}]
   - name: maelstrom
     about: Maelstrom nodes in Go, Python and JavaScript, with 100 seeds
-    protects: experiments/examples/maelstrom/lockstep.md
+    protects: docs/reference/maelstrom.md
     changes:
       - Maelstrom's workloads, a lockstep shim, the runtime patch or the transaction checker
     level: soak
@@ -615,7 +615,7 @@ checks:
     steps: [{test: ./internal/realcode/maelstrom ./internal/realcode/maelstrom/internal/lockstep, tier: full}]
   - name: corpus
     about: lightcone test on twenty correct tests and twenty planted bugs, with thousands of seeds and with -race
-    protects: docs/evidence.md#finding-bugs
+    protects: docs/evidence/finding-bugs.md
     changes:
       - lightcone test, the schedulers or the runtime patch
     level: soak
@@ -624,7 +624,7 @@ checks:
     steps: [{test: ./cmd/command, tier: full, run: GoTest}]
   - name: rare-window
     about: a bug that needs a power failure between two system calls of a rare compaction
-    protects: experiments/harnesses/README.md#real-code
+    protects: docs/evidence/finding-bugs.md#real-code
     changes:
       - failpoints, or what a hunt of real code varies (if the change affects this check)
     level: soak
@@ -682,7 +682,7 @@ checks:
       - {test: ./experiments/tests, tier: long, run: Digests, env: *wasm}
   - name: cluster
     about: sharded sweeps and hunts with Slurm and with GNU parallel, on this machine, and the Kubernetes template against its schema
-    protects: experiments/cluster/README.md
+    protects: docs/howto/use-many-machines.md
     changes:
       - plans, shards or their templates
     level: soak
@@ -693,7 +693,7 @@ checks:
       - {test: ./experiments/cluster, tier: long, flags: -tags slurm}
   - name: debugger
     about: Delve starts with the commands that --debug and -sim.debug print
-    protects: docs/failures.md#delve
+    protects: docs/howto/test-a-program.md#delve
     changes:
       - the runtime patch, or how real code is built
     level: soak
@@ -703,7 +703,7 @@ checks:
       - {test: ./cmd/tests, tier: full, run: Delve, env: PATH="$ROOT/bin:$PATH"}
   - name: next-go
     about: the runtime patch, and a sample of each kind of real code, on the next version of Go
-    protects: docs/hunting.md#unedited-libraries
+    protects: docs/howto/test-a-library.md#unedited-libraries
     changes:
       - simtest.Main, or its patch
       - the runtime patch, or how real code is built
@@ -724,7 +724,7 @@ checks:
         env: *nextGo
   - name: real-services
     about: predictions from imported traces, compared with three real HTTP services
-    protects: docs/evidence.md#real-systems
+    protects: docs/evidence/real-systems.md
     changes:
       - import, or how services queue and hold workers (for import, also run LIGHTCONE_LONG=1 go test
         ./internal/services/infer -traces FOLDER on real exports)
@@ -781,7 +781,7 @@ checks:
         flags: -skip 'WithoutFaults|Speed' -sim.runs=100
   - name: systems/pebble
     about: Pebble, unmodified, with 100 seeds
-    protects: docs/evidence.md#finding-bugs
+    protects: docs/evidence/finding-bugs.md
     changes:
       - clustertest, its kernel or the runtime patch
     level: soak
@@ -860,7 +860,7 @@ checks:
           done
   - name: programs
     about: the released etcd 3.7, etcd 3.6 and nats-server as programs, with 20 seeds each
-    protects: docs/evidence.md#finding-bugs
+    protects: docs/evidence/finding-bugs.md
     changes:
       - how programs run in child processes
     level: soak
@@ -876,7 +876,7 @@ checks:
           lightcone hunt nats-programs/scenario.yaml --runs 20 --out "$ROOT/out/nats"
   - name: programs-repeat
     about: 50 runs of one seed of each of those give one digest, at GOMAXPROCS 1 and 4
-    protects: docs/evidence.md#finding-bugs
+    protects: docs/evidence/finding-bugs.md
     changes:
       - how programs run in child processes
     level: soak
@@ -897,13 +897,13 @@ checks:
           done
   - name: etcd-upgrade
     about: a rolling upgrade of etcd from 3.6 to 3.7 under load and faults, with 100 seeds
-    protects: docs/evidence.md#finding-bugs
+    protects: docs/evidence/finding-bugs.md
     changes:
       - how programs run in child processes
     level: soak
     minutes: 8
     steps:
-      # The seeds are fixed, since others might reach the bugs of etcd 3.7.5 in docs/evidence.md#bugs-in-other-projects.
+      # The seeds are fixed, since others might reach the bugs of etcd 3.7.5 in docs/evidence/bugs-found.md.
       - sh: go run ./cmd/lightcone hunt experiments/harnesses/systems/etcd-programs/upgrade.yaml --runs 100 --out out/etcd-upgrade
   - name: etcd-raft
     about: simtest.Hunt finds the stale ReadIndex of etcd's Raft library 3.1.0, and confirms that 3.2.0 has fixed it
@@ -921,13 +921,13 @@ checks:
           GOFLAGS=-modfile=fixed.mod go test -count=1 -v -timeout 0 "$repro"
   - name: reproductions
     about: bugs of etcd and NATS on real processes, without lightcone, each with a control
-    protects: docs/evidence.md#bugs-in-other-projects
+    protects: docs/evidence/bugs-found.md
     level: soak
     minutes: 10
     steps: [{test: ., dir: experiments/harnesses/reproductions, tier: full}]
   - name: etcd-failover/leader
     about: the failover times of real etcd, compared with the models
-    protects: docs/evidence.md#real-systems
+    protects: docs/evidence/real-systems.md
     changes:
       - elections in raft or etcdraft
     level: soak
@@ -941,7 +941,7 @@ checks:
       - sh: go run ./cmd/internal/tools/etcdfailover out/etcd-failover/real.csv out/etcd-failover
   - name: etcd-failover/sites
     about: the write latency and the outage of real etcd when it loses a site, compared with lightcone stress
-    protects: docs/evidence.md#real-systems
+    protects: docs/evidence/real-systems.md
     changes:
       - elections in raft or etcdraft
     level: soak
@@ -955,7 +955,7 @@ checks:
       - sh: go run ./cmd/internal/tools/etcdfailover sites out/etcd-failover/sites.json out/etcd-failover/stress
   - name: real-systems
     about: the outages of real Patroni and Redis Sentinel, compared with their scenarios; it needs an idle machine
-    protects: docs/evidence.md#real-systems
+    protects: docs/evidence/real-systems.md
     changes:
       - failover in primary-backup, or the scenarios patroni and redis-sentinel
     level: soak
@@ -969,7 +969,7 @@ checks:
         env: LIGHTCONE_TRIALS="$ROOT/bin/real-systems"
   - name: real-alarms
     about: ten CPU minutes of hunting each of three correct systems raise no false alarm
-    protects: docs/evidence.md#finding-bugs
+    protects: docs/evidence/finding-bugs.md
     changes:
       - failpoints, or what a hunt of real code varies (if the change affects this check)
     level: soak

@@ -4,7 +4,7 @@
     python3 notebooks/grade.py 01-the-missing-reply.ipynb --seeds 1001..1030 [--json]
 
 The notebook's code runs in a child process with limits, and returns its answers as data. This is not a security sandbox:
-see docs/teaching.md.
+see docs/howto/run-a-course.md.
 """
 
 import argparse

@@ -16,7 +16,7 @@ import zipfile
 import lightcone
 
 HERE = pathlib.Path(__file__).resolve().parent
-PAGE = (HERE / "README.md").read_text().partition("## Labs of your own")[2]
+PAGE = (HERE.parent / "docs" / "howto" / "write-a-lab.md").read_text()
 
 
 class Instructor(unittest.TestCase):

@@ -43,7 +43,7 @@ func TestPackageCommentGroupsEveryType(t *testing.T) {
 
 // The tour writes a declaration as `Name` or `Type.Method`. A link to its file follows, unless that is the file of the last link.
 func TestTourNamesDeclarationsInTheirFiles(t *testing.T) {
-	tour, err := os.ReadFile("../docs/engine.md")
+	tour, err := os.ReadFile("../sim/README.md")
 	require.NoError(t, err)
 	mention := regexp.MustCompile("`([\\w.]+)`" + `(?: \(\[(\w+\.go)\]\(\.\./sim/(\w+\.go)\)\))?`)
 	mentions := mention.FindAllStringSubmatch(string(tour), -1)
@@ -59,7 +59,7 @@ func TestTourNamesDeclarationsInTheirFiles(t *testing.T) {
 			file = target
 			declared = declarations(parseFile(t, file))
 		}
-		assert.Contains(t, declared, name, "docs/engine.md expects it in %s", file)
+		assert.Contains(t, declared, name, "sim/README.md expects it in %s", file)
 	}
 }
 

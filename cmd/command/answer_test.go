@@ -43,7 +43,7 @@ func firstTwelveLines(out string) string {
 
 func TestTeachingCommandsFitOnAScreen(t *testing.T) {
 	long.Only(t, "runs eight studies")
-	readme, err := os.ReadFile("../../docs/README.md")
+	readme, err := os.ReadFile("../../docs/howto/prepare-a-lecture.md")
 	require.NoError(t, err)
 	_, section, _ := strings.Cut(string(readme), "\n## First questions\n")
 	section, _, _ = strings.Cut(section, "\n## ")

@@ -151,7 +151,7 @@ func availabilityWithSkips(t *testing.T, mttf, mttr [2]float64) float64 {
 func TestBudgetHasItsDocumentedBias(t *testing.T) {
 	mttf := [2]float64{10, 20}
 	biased := availabilityWithSkips(t, mttf, [2]float64{5, 4})
-	require.Contains(t, textOfFile(t, "../../docs/availability.md"), fmt.Sprintf("gives %.2f %%", 100*biased))
+	require.Contains(t, textOfFile(t, "../../docs/reference/outages.md"), fmt.Sprintf("gives %.2f %%", 100*biased))
 	require.InDelta(t, 1/(1+0.05/10+0.04/20), availabilityWithSkips(t, mttf, [2]float64{0.05, 0.04}), 1e-6, "short repairs")
 
 	long.Only(t, "a sample that tells the two models apart is large")

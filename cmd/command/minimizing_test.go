@@ -52,7 +52,7 @@ func TestFigure8ShrinksToAFewFaults(t *testing.T) {
 	}
 }
 
-// This test measures the figure on minimizing in docs/evidence.md. make minimizing runs it.
+// This test measures the figure on minimizing in docs/evidence/finding-bugs.md. make minimizing runs it.
 func TestMinimizedBugsHaveFewFaults(t *testing.T) {
 	tier.OnlyFull(t, "hunts and minimizes for a minute")
 	bugs := [][2]string{

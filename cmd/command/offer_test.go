@@ -102,7 +102,7 @@ type slipOf struct {
 
 // validLines returns the manual's commands that need no file.
 func validLines(t *testing.T) (lines [][]string) {
-	pages, err := filepath.Glob("../../docs/*.md")
+	pages, err := filepath.Glob("../../docs/*/*.md")
 	require.NoError(t, err)
 	command := regexp.MustCompile(`(?m)^ *lightcone ((?:run|sweep|stress|hunt|trace|compare) [^|#\n]*?)(?: +#.*)?$`)
 	var all []string

@@ -112,7 +112,7 @@ var publishedTolerance = []struct {
 
 func TestTablesAgreeWithThePapers(t *testing.T) {
 	long.Only(t, "hunts thirteen protocols under every fault")
-	manual, err := os.ReadFile("../../docs/hunting.md")
+	manual, err := os.ReadFile("../../docs/howto/find-tolerated-faults.md")
 	require.NoError(t, err)
 	inEmptyDir(t)
 	tables := map[string]*tolerance.Subject{}

@@ -95,7 +95,7 @@ func TestEveryNameHasOneMeaningInAllCommands(t *testing.T) {
 }
 
 func TestManualListsTheVocabulary(t *testing.T) {
-	page := goalFile(t, "../../docs/goals.md")
+	page := goalFile(t, "../../docs/reference/goals.md")
 	for _, q := range metrics.Vocabulary {
 		for _, name := range q.Names() {
 			assert.Regexp(t, "(?m)^\\|[^|]*`"+name+"[`=]", page)

@@ -17,11 +17,10 @@ import (
 
 const (
 	contributing     = "CONTRIBUTING.md"
-	webPage          = "docs/web-page.md"
-	teachingTutorial = "docs/tutorial-teaching.md"
-	coursePage       = "docs/teaching.md"
-	maelstromPage    = "docs/maelstrom.md"
-	libraryPage      = "docs/existing-code.md"
+	teachingTutorial = "docs/howto/prepare-a-lecture.md"
+	coursePage       = "docs/howto/run-a-course.md"
+	maelstromPage    = "docs/howto/run-maelstrom-nodes.md"
+	libraryPage      = "docs/howto/test-a-library.md"
 	etcdReport       = "protocols/etcdraft/divergence/README.md"
 )
 
@@ -35,14 +34,13 @@ var consoleBlocks = map[string][]consoleUse{
 		{test: "TestInstallationFromAnArchive"},
 		{test: "TestInstallationFromAGitURL"},
 	},
-	contributing:          {{test: "TestInstallationByVersion"}, {test: "TestInstallationByVersion"}},
-	webPage:               {{test: "TestInstallationFromAnArchive"}},
-	teachingTutorial:      {{test: "TestInstallationFromAnArchive"}},
-	etcdReport:            {{test: "TestEtcdReproduction"}},
-	"docs/flaky-tests.md": {{test: "TestTestingTutorial"}, {reason: "it needs a student's solution"}, {reason: "it needs Docker, and downloads an image"}},
-	livePage:              {{test: "TestLivePage"}},
-	maelstromPage:         {{test: "TestMaelstromPage"}},
-	libraryPage:           {{test: "TestLibraryPage"}, {test: "TestLibraryPage"}},
+	contributing:                     {{test: "TestInstallationByVersion"}, {test: "TestInstallationByVersion"}},
+	teachingTutorial:                 {{test: "TestInstallationFromAnArchive"}, {test: "TestInstallationFromAnArchive"}},
+	etcdReport:                       {{test: "TestEtcdReproduction"}},
+	"docs/howto/find-flaky-tests.md": {{test: "TestTestingTutorial"}, {reason: "it needs a student's solution"}, {reason: "it needs Docker, and downloads an image"}},
+	livePage:                         {{test: "TestLivePage"}},
+	maelstromPage:                    {{test: "TestMaelstromPage"}},
+	libraryPage:                      {{test: "TestLibraryPage"}, {test: "TestLibraryPage"}},
 	coursePage: {
 		{test: "TestGradingCommandForAClass"},
 		{test: "TestGradingCommandForAClass"},
@@ -65,7 +63,7 @@ func TestConsoleBlocksAreAccountedFor(t *testing.T) {
 		tests.Write(text)
 	}
 	pages := slices.Collect(maps.Keys(consoleBlocks))
-	for _, name := range glob(t, "../../*.md", "../../*/*.md", "../../*/*/README.md") {
+	for _, name := range glob(t, "../../*.md", "../../*/*.md", "../../docs/*/*.md", "../../*/*/README.md") {
 		pages = append(pages, filepath.ToSlash(name)[len("../../"):])
 	}
 	for _, page := range pages {

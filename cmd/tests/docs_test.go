@@ -22,10 +22,10 @@ var update = flag.Bool("update", false, "rewrite the command output, the code an
 
 // Pages that some test reads by name.
 const (
-	protocols       = "docs/protocols.md"
-	install         = "docs/install.md"
-	fixingTutorial  = "docs/tutorial-fixing.md"
-	testingTutorial = "docs/tutorial-testing.md"
+	protocols       = "docs/guide/3-write-a-protocol.md"
+	install         = "docs/howto/install.md"
+	fixingTutorial  = "docs/howto/test-a-program.md"
+	testingTutorial = "docs/guide/3-write-a-protocol.md"
 )
 
 // block is one fenced block of a page.
@@ -59,9 +59,7 @@ func rewrite(t *testing.T, page, whole string, b block, text string) {
 func TestDocumentedCommands(t *testing.T) {
 	long.Only(t, "builds the command, and runs whole studies")
 	bin := buildCommand(t)
-	manual, err := filepath.Glob("../../docs/*.md")
-	require.NoError(t, err)
-	for _, name := range append(manual, "../../README.md", "../../protocols/classics/README.md") {
+	for _, name := range append(manualPages(t), "../../README.md", "../../protocols/classics/README.md") {
 		if page := filepath.ToSlash(name)[len("../../"):]; page != testingTutorial {
 			t.Run(page, func(t *testing.T) {
 				if page == fixingTutorial && runtime.GOOS != "linux" {
@@ -93,7 +91,7 @@ func TestTestingTutorial(t *testing.T) {
 
 // testFlakyExample checks that the tutorial's diagram is what the command wrote.
 func testFlakyExample(t *testing.T, module, report string) {
-	const diagram = "../../docs/flaky-schedule.svg"
+	const diagram = "../../docs/figures/flaky-schedule.svg"
 	drawn, err := os.ReadFile(filepath.Join(module, regexp.MustCompile(`diagram: (.*)`).FindStringSubmatch(report)[1]))
 	require.NoError(t, err)
 	if *update {
@@ -284,8 +282,8 @@ func TestStudyCommands(t *testing.T) {
 // TestDocumentedPartition keeps the diagram of the page on scenarios equal to what its scenario draws.
 func TestDocumentedPartition(t *testing.T) {
 	long.Only(t, "builds the command")
-	drawn := run(t, "../../docs", "go", "run", "../cmd/lightcone", "trace", "partition.yaml", "--seed", "10", "--format", "svg", "--from", "860ms", "--to", "1300ms")
-	requireFile(t, "docs/partition.svg", drawn)
+	drawn := run(t, "../../docs/figures", buildCommand(t), "trace", "partition.yaml", "--seed", "10", "--format", "svg", "--from", "860ms", "--to", "1300ms")
+	requireFile(t, "docs/figures/partition.svg", drawn)
 }
 
 // requireFile compares a generated file with its expected text, or writes it under -update.
@@ -316,7 +314,7 @@ func TestREADMEProtocol(t *testing.T) {
 // TestREADMEQuestions runs the commands in the table of first questions, each of which must draw something.
 func TestREADMEQuestions(t *testing.T) {
 	long.Only(t, "builds the command, and runs whole studies")
-	text, _ := readme(t, "docs/README.md")
+	text, _ := readme(t, teachingTutorial)
 	rows := regexp.MustCompile("(?m)\\? \\| `(lightcone .*)` \\|$").FindAllStringSubmatch(text, -1)
 	require.Len(t, rows, 8)
 	for _, row := range rows {
@@ -390,11 +388,11 @@ func absolute(t *testing.T, path string) string {
 // TestExerciseDiagram keeps the diagram of the page on teaching equal to what the page's first scenario draws.
 func TestExerciseDiagram(t *testing.T) {
 	long.Only(t, "builds the command")
-	page, err := os.ReadFile("../../docs/teaching.md")
+	page, err := os.ReadFile("../../docs/howto/write-exercises.md")
 	require.NoError(t, err)
 	_, rest, _ := strings.Cut(string(page), "```yaml\n")
 	source, _, _ := strings.Cut(rest, "```")
 	dir := t.TempDir()
 	write(t, filepath.Join(dir, "question.yaml"), source)
-	requireFile(t, "docs/exercise.svg", run(t, dir, buildCommand(t), "trace", "question.yaml", "--format", "svg"))
+	requireFile(t, "docs/figures/exercise.svg", run(t, dir, buildCommand(t), "trace", "question.yaml", "--format", "svg"))
 }

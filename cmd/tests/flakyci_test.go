@@ -20,7 +20,7 @@ const firstCommit = "git init -q && git config user.name a && git config user.em
 
 // workflow returns the command of the manual's workflow.
 func workflow(t *testing.T) string {
-	page, err := os.ReadFile("../../docs/flaky-tests.md")
+	page, err := os.ReadFile("../../docs/howto/find-flaky-tests.md")
 	require.NoError(t, err)
 	words := strings.Fields(group(t, `(?s)run: >-\s+(lightcone test .*?)\n +- `, string(page)))
 	return "unset GITHUB_WORKSPACE; " + strings.Join(words, " ")

@@ -12,7 +12,7 @@ import (
 	"lightcone/internal/testkit/tier"
 )
 
-// TestGradingCommandForAClass follows docs/teaching.md outside the checkout, with two hand-ins named as Canvas names them.
+// TestGradingCommandForAClass follows docs/howto/run-a-course.md outside the checkout, with two hand-ins named as Canvas names them.
 func TestGradingCommandForAClass(t *testing.T) {
 	tier.OnlyFull(t, "builds a module")
 	if exec.Command("/usr/bin/python3", "-c", "import matplotlib, pandas").Run() != nil {

@@ -15,7 +15,7 @@ import (
 	"lightcone/internal/testkit/tier"
 )
 
-// This test covers each way to use lightcone from another module that docs/install.md lists. It uses the dependencies
+// This test covers each way to use lightcone from another module that docs/howto/install.md lists. It uses the dependencies
 // that the test was built with, and downloads nothing.
 func TestREADMEWaysToInstall(t *testing.T) {
 	tier.OnlyFull(t, "builds a module")

@@ -129,7 +129,7 @@ func TestInstallationByVersion(t *testing.T) {
 
 // A new release must update these pages, or their readers install an old version.
 func TestManualInstallsTheCurrentVersion(t *testing.T) {
-	for _, page := range []string{contributing, "docs/flaky-tests.md"} {
+	for _, page := range []string{contributing, "docs/howto/find-flaky-tests.md"} {
 		text, _ := readme(t, page)
 		named := regexp.MustCompile(`cmd/lightcone@v(\S+)`).FindAllStringSubmatch(text, -1)
 		require.NotEmpty(t, named, page)

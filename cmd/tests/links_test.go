@@ -60,9 +60,7 @@ func TestLinks(t *testing.T) {
 
 // A page or a section of details is where special cases gather that belong beside their code.
 func TestManualHasNoPageOfDetails(t *testing.T) {
-	pages := glob(t, "../../docs/*.md")
-	require.NotEmpty(t, pages)
-	for _, page := range pages {
+	for _, page := range manualPages(t) {
 		require.NotContains(t, filepath.Base(page), "-details")
 		require.NotContains(t, anchors(t, page), "details", page)
 	}
@@ -71,7 +69,7 @@ func TestManualHasNoPageOfDetails(t *testing.T) {
 // Users cannot import an internal package, and its files move without notice.
 func TestManualDoesNotReferToInternalFolders(t *testing.T) {
 	ours := regexp.MustCompile(`\S*\binternal/\S*`)
-	for _, page := range glob(t, "../../README.md", "../../docs/*.md", "../../notebooks/*.md") {
+	for _, page := range append(manualPages(t), glob(t, "../../README.md", "../../notebooks/*.md")...) {
 		text, err := os.ReadFile(page)
 		require.NoError(t, err)
 		require.Empty(t, ours.FindAllString(string(text), -1), page)
@@ -92,8 +90,8 @@ func resolved(t *testing.T, name string) string {
 
 func TestIndexListsEveryPage(t *testing.T) {
 	index, _ := readme(t, "docs/README.md")
-	for _, page := range glob(t, "../../docs/*.md") {
-		if name := filepath.Base(page); name != "README.md" {
+	for _, page := range manualPages(t) {
+		if name := strings.TrimPrefix(filepath.ToSlash(page), "../../docs/"); name != "README.md" {
 			require.Contains(t, index, "]("+name+")")
 		}
 	}

@@ -13,7 +13,7 @@ import (
 	"lightcone/internal/testkit/tier"
 )
 
-const livePage = "docs/live.md"
+const livePage = "docs/howto/run-for-real.md"
 
 // TestLivePage takes the manual's lock from its hunt to three processes.
 func TestLivePage(t *testing.T) {

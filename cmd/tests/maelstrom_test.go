@@ -57,7 +57,7 @@ func TestNoNodeOutlivesTheCommand(t *testing.T) {
 	}
 }
 
-// TestMaelstromPage runs the commands of docs/maelstrom.md on a Go node that does not retry.
+// TestMaelstromPage runs the commands of docs/howto/run-maelstrom-nodes.md on a Go node that does not retry.
 func TestMaelstromPage(t *testing.T) {
 	long.Only(t, "it builds the command and a node")
 	bin, dir := buildCommand(t), t.TempDir()

@@ -23,7 +23,7 @@ func TestREADMEDiagram(t *testing.T) {
 	require.Len(t, plots, 1)
 	drawn, err := os.ReadFile(plots[0])
 	require.NoError(t, err)
-	requireFile(t, "docs/leader-crash.svg", string(drawn))
+	requireFile(t, "docs/figures/leader-crash.svg", string(drawn))
 }
 
 // TestREADMEDiagramOfTheSweep keeps the README's second plot equal to what its sweep draws.
@@ -36,7 +36,7 @@ func TestREADMEDiagramOfTheSweep(t *testing.T) {
 	require.Len(t, plots, 1)
 	drawn, err := os.ReadFile(plots[0])
 	require.NoError(t, err)
-	requireFile(t, "docs/message-loss.svg", string(drawn))
+	requireFile(t, "docs/figures/message-loss.svg", string(drawn))
 }
 
 // TestREADMETest checks that the README's protocol is the one that the testing tutorial fixes.
@@ -49,7 +49,7 @@ func TestREADMETest(t *testing.T) {
 // TestREADMEExecution checks that the README's execution is the one that TestExerciseDiagram draws.
 func TestREADMEExecution(t *testing.T) {
 	text, _ := readme(t, "README.md")
-	_, exercises := readme(t, "docs/teaching.md")
+	_, exercises := readme(t, "docs/howto/write-exercises.md")
 	require.Contains(t, text, find(t, exercises, "yaml", 0).text)
 }
 

@@ -18,18 +18,18 @@ const generatedMark = "<!-- from here on: written by make figures -->"
 func testReference(t *testing.T, bin string) {
 	ask := func(args ...string) string { return run(t, t.TempDir(), bin, args...) }
 	page := func(name, title, intro, body string) {
-		file := "docs/reference-" + name + ".md"
+		file := "docs/reference/" + name + ".md"
 		text, _ := readme(t, file)
 		written, _, _ := strings.Cut(text, generatedMark)
 		require.True(t, strings.HasPrefix(written, "# "+title+"\n"), file)
 		requireFile(t, file, written+generatedMark+"\n\n"+intro+"\n"+body)
 	}
-	page("scenario", "Scenario keys",
-		"Every key of a scenario file, from `lightcone schema`. [Scenarios](scenarios.md) is the introduction. `[]` stands for any item of a "+
+	page("scenario-keys", "Scenario keys",
+		"Every key of a scenario file, from `lightcone schema`. [The guide](../guide/1-first-run.md) is the introduction. `[]` stands for any item of a "+
 			"list and `*` for any name. The keys under `params` depend on the protocol: see `lightcone list PROTOCOL`.",
 		scenarioReference(t, ask("schema")))
 	page("faults", "Faults",
-		"The kinds of fault for a scenario's `faults` list, from `lightcone list faults`. [Scenario keys](reference-scenario.md#faults) "+
+		"The kinds of fault for a scenario's `faults` list, from `lightcone list faults`. [Scenario keys](scenario-keys.md#faults) "+
 			"describes each key of a fault.",
 		topicReference(t, ask("list", "faults", "--json")))
 	page("distributions", "Distributions",

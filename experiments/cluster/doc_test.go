@@ -1,3 +1,3 @@
 // Package cluster holds templates that run sweeps and hunts on several machines, with Slurm, Kubernetes, GNU parallel
-// or CI. README.md describes them. The templates need only the command. The Go code here only tests them.
+// or CI. docs/howto/use-many-machines.md describes them. The templates need only the command. The Go code here only tests them.
 package cluster

@@ -123,7 +123,7 @@ func TestConcurrentPairsMatchBruteForce(t *testing.T) {
 	}
 }
 
-// The execution is the first of docs/teaching.md#exercises. Of its 8 concurrent pairs, a||g and b||d have equal Lamport times.
+// The execution is the first of docs/howto/write-exercises.md#exercises. Of its 8 concurrent pairs, a||g and b||d have equal Lamport times.
 func TestConcurrentPairsOfAGivenExecution(t *testing.T) {
 	const execution = `
 nodes: 3

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// The limits on what real code may use of the real machine. docs/limits.md has the same table.
+// The limits on what real code may use of the real machine. docs/reference/limits.md has the same table.
 const (
 	// SpinLimit is the CPU time that a cluster may use while virtual time does not advance.
 	SpinLimit = 10 * time.Second

@@ -1,4 +1,4 @@
-"""Grades handed-in notebooks without trusting them. docs/teaching.md is the manual.
+"""Grades handed-in notebooks without trusting them. docs/howto/run-a-course.md is the manual.
 
 In the grader's process:
 

@@ -1,4 +1,4 @@
-"""The program that lightcone lab pack and lab grade run for the labs in an instructor's folder. notebooks/README.md explains them."""
+"""The program that lightcone lab pack and lab grade run for the labs in an instructor's folder. docs/howto/write-a-lab.md explains them."""
 
 import importlib
 import json

@@ -22,7 +22,7 @@ class ThreadsLab(golab.GoLab):
 
     def __init__(self, folder: pathlib.Path, scratch: pathlib.Path, seeds: Sequence[int], limits: Limits) -> None:
         if sys.platform != "linux":
-            raise golab.Unavailable(f"the {folder.name} lab needs Linux; grade it in a container, as docs/teaching.md explains")
+            raise golab.Unavailable(f"the {folder.name} lab needs Linux; grade it in a container, as docs/howto/run-a-course.md explains")
         if not shutil.which("gcc"):
             raise golab.Unavailable(f"gcc is not on the PATH; install it to grade the {folder.name} lab, which uses the race detector")
         super().__init__(folder, scratch, seeds, limits)

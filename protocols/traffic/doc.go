@@ -12,7 +12,7 @@
 //
 // In a scenario, a run counts the pairs of concurrent events, and the share of them that the clock orders nevertheless.
 //
-// A scenario can replace the random traffic with a given execution: see docs/teaching.md#exercises.
+// A scenario can replace the random traffic with a given execution: see docs/howto/write-exercises.md#exercises.
 //
 // # Assumptions
 //

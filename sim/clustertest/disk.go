@@ -12,7 +12,7 @@ import (
 )
 
 // FileSystem names a model of what a power failure (sim.Crash) can do to unsynced changes. Each model allows everything
-// that the one before it allows. docs/existing-code.md has a table of the outcomes.
+// that the one before it allows. docs/reference/simulated-linux.md has a table of the outcomes.
 //
 // The models follow Pillai et al., "All File Systems Are Not Created Equal", OSDI 2014: sections 2.2 and 4.4 for Ordered, and the
 // default model of ALICE in section 3.2 for POSIX. Btrfs and ext2 reorder directory operations as POSIX does. Ext4 and Writeback

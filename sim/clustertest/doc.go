@@ -36,5 +36,5 @@
 // With -sim.seed or -sim.keep, the report explains every group of failures. With -sim.hunt, -sim.repro also minimizes the run as
 // a hunt would. A relative path in -sim.known starts in the package's folder. -sim.keep never replaces an earlier saved failure.
 //
-// docs/existing-code.md describes the models and their limits.
+// docs/reference/simulated-linux.md describes the models and their limits.
 package clustertest

@@ -14,7 +14,7 @@
 //	}
 //
 // Before that search passes, the engine makes a sample of strict random runs, and none may fail.
-// [Result.Untimed] says what that search did not reach or could not explore. docs/exploring.md explains how to read it.
+// [Result.Untimed] says what that search did not reach or could not explore. docs/howto/model-check.md explains how to read it.
 //
 // The timed search, which is the default, is for leases and timing models. At each step, it tries every message, timer and
 // write that could be next, and every fault within a budget. It is breadth first, so the first violation that it finds

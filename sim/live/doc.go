@@ -1,5 +1,5 @@
 // Package live runs a sim.Process, unchanged, as a node of a real cluster: with TCP, a file and the machine's clock. It is
-// meant for prototypes, demonstrations and courses; docs/live.md says what production would still need.
+// meant for prototypes, demonstrations and courses; docs/howto/run-for-real.md says what production would still need.
 //
 // [Register] declares the types of the messages and stored values, and [Encodable] lets a hunt find the values that a node
 // would refuse. [Run] runs one node. [Dial] lets ordinary Go code, such as an HTTP handler, take the place of a client.

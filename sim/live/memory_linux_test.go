@@ -19,7 +19,7 @@ import (
 // shapeVariable makes the test binary a node, and has its directory, its number of keys and the size of a value.
 const shapeVariable = "LIVE_TEST_SHAPE"
 
-// These are the amounts that docs/live.md states.
+// These are the amounts that docs/howto/run-for-real.md states.
 const (
 	fixedMemory = 64 << 20
 	keySize     = 128

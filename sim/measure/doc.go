@@ -5,7 +5,7 @@
 // A metric of the form "from X until Y" is an observer with a [Stopwatch], or a [Goal] if X is the start of the run.
 // Both return an [Interval] for each occurrence, in true time. [Intervals] cuts them at the warm-up, merges overlaps, and
 // computes statistics that are marked if they are only lower bounds. The functions declare.Duration and
-// declare.MeanDuration turn those into metrics. See the example of [Stopwatch], and docs/reference-metrics.md for the
+// declare.MeanDuration turn those into metrics. See the example of [Stopwatch], and docs/reference/metrics.md for the
 // rules.
 //
 // # Availability

@@ -19,7 +19,7 @@ import (
 	"lightcone/sim/simtest"
 )
 
-// This file measures the figures on EPaxos in docs/evidence.md. make deep-bugs runs it.
+// This file measures the figures on EPaxos in docs/evidence/finding-bugs.md. make deep-bugs runs it.
 
 // needFiveServers lists the bugs whose hunt on three servers is skipped. That hunt is costly, and changes no run of the next.
 var needFiveServers = []string{"majority-fast-quorum", "count-duplicates"}

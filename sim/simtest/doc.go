@@ -20,7 +20,7 @@
 //
 // A failure summary first says what was violated. Under "needs", it lists the faults that minimizing has left. Under
 // "steps", it follows the cause backward from the violation, and shows those handlers in order, with the variables that
-// they changed and the messages that they sent. See docs/failures.md#reading-a-failure-summary. The last lines have commands:
+// they changed and the messages that they sent. See docs/guide/5-fix-a-failure.md. The last lines have commands:
 //
 //   - replay runs the seed with all of its faults, and minimizes it again.
 //   - diagram names a space-time diagram of the minimized run. The same directory has it as an .svg file, and the

@@ -15,7 +15,7 @@ import (
 	"lightcone/sim"
 )
 
-// This file measures the figures of docs/evidence.md. make published runs it.
+// This file measures the figures of docs/evidence/finding-bugs.md. make published runs it.
 
 func needsFullTier(t *testing.T) {
 	tier.OnlyFull(t, "hunts for minutes")

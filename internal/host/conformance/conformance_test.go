@@ -58,7 +58,7 @@ func TestThereAreEnoughProbesWithDistinctNames(t *testing.T) {
 }
 
 func TestKnownDifferencesAreInTheManual(t *testing.T) {
-	manual, err := os.ReadFile("../../../docs/existing-code.md")
+	manual, err := os.ReadFile("../../../docs/reference/simulated-linux.md")
 	require.NoError(t, err)
 	for _, p := range fixedProbes() {
 		require.True(t, strings.Contains(string(manual), p.differs), "%s: the manual does not say %q", p.name, p.differs)

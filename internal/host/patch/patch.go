@@ -330,7 +330,7 @@ var clusterEdits = []edit{
 	first("syscall/exec_unix.go", "forkExec", `if runtime.SimNode() != 0 { runtime.SimUnsupported("os/exec") }`),
 }
 
-// lockstepEdits lists the changes that make a whole process one node, whose host speaks the protocol of docs/file-formats.md.
+// lockstepEdits lists the changes that make a whole process one node, whose host speaks the protocol of docs/reference/maelstrom.md.
 var lockstepEdits = []edit{
 	// The main goroutine joins the node before any package is initialized.
 	replace("runtime/proc.go", "main", "unlockOSThread()", "").times(2),

@@ -17,7 +17,7 @@
 // # Crash model
 //
 // The models follow Pillai et al., "All File Systems Are Not Created Equal: On the Complexity of Crafting
-// Crash-Consistent Applications", OSDI 2014. docs/existing-code.md#the-simulated-disk describes them. In all of them, sectors and
+// Crash-Consistent Applications", OSDI 2014. docs/reference/simulated-linux.md describes them. In all of them, sectors and
 // directory operations are atomic. A crash never loses or damages synced data, although an unsynced overwrite,
 // truncation or unlink that survives has its usual effect.
 //

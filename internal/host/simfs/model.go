@@ -1,7 +1,7 @@
 package simfs
 
 // A Model says what a power failure can do to unsynced changes. Each model allows everything that the previous one
-// allows. docs/existing-code.md#the-simulated-disk describes the models and gives their sources.
+// allows. docs/reference/simulated-linux.md describes the models and gives their sources.
 type Model uint8
 
 // The models, from the strongest to the weakest.

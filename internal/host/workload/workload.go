@@ -1,7 +1,7 @@
 // Package workload describes the built-in client of a scenario of programs. The client itself is in the folder client. It is
 // an ordinary program, which is built and simulated like any other, and gets a [Config] as its argument.
 //
-// docs/existing-code.md#whole-programs is the manual.
+// docs/howto/test-a-program.md is the manual.
 package workload
 
 import (

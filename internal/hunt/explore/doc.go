@@ -7,5 +7,5 @@
 //	}
 //	found, err := w.Explore(explore.Bounds{}, nil)
 //
-// docs/exploring.md describes the command, and what an exploration holds fixed.
+// docs/howto/model-check.md describes the command, and what an exploration holds fixed.
 package explore

@@ -126,7 +126,7 @@ func TestCutBoundsNeverPassAnInvalidScenario(t *testing.T) {
 }
 
 func TestThePageShowsTheScenario(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/exploring.md")
+	page, err := os.ReadFile("../../../docs/howto/model-check.md")
 	require.NoError(t, err)
 	require.Contains(t, string(page), open(t, "naive.yaml").Source())
 }

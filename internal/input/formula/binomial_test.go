@@ -41,7 +41,7 @@ func TestBinomialMistakes(t *testing.T) {
 }
 
 func TestManualListsEveryFunction(t *testing.T) {
-	manual, err := os.ReadFile("../../../docs/sweeps.md")
+	manual, err := os.ReadFile("../../../docs/reference/sweeps.md")
 	require.NoError(t, err)
 	for _, name := range document.Functions() {
 		require.Regexp(t, "`"+name+"[(`]", string(manual))

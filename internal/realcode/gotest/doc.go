@@ -1,5 +1,5 @@
 // Package gotest runs the existing tests of any Go module under simulation, with many seeds. It is the command lightcone
-// test, which docs/flaky-tests.md describes.
+// test, which docs/howto/find-flaky-tests.md describes.
 //
 // [Run] builds each package with the runtime patch, so that package guest simulates the whole test process. It then takes
 // three steps:

@@ -135,7 +135,7 @@ func (c *checkedWriter) Write(p []byte) (int, error) {
 
 func run(ctx context.Context, o Options) (sim.Verdict, error) {
 	if runtime.GOOS != "linux" {
-		return sim.Undecided, errors.New("this command needs Linux; docs/flaky-tests.md shows how to run it in a container")
+		return sim.Undecided, errors.New("this command needs Linux; docs/howto/find-flaky-tests.md shows how to run it in a container")
 	}
 	if err := errors.Join(o.CheckFailOn(), o.checkJUnit()); err != nil {
 		return sim.Undecided, err

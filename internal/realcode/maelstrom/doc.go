@@ -1,5 +1,5 @@
 // Package maelstrom runs scenarios with a maelstrom section, which test a program written for Jepsen's Maelstrom
-// (https://github.com/jepsen-io/maelstrom) in virtual time. docs/maelstrom.md is the manual.
+// (https://github.com/jepsen-io/maelstrom) in virtual time. docs/howto/run-maelstrom-nodes.md is the manual.
 //
 //	nodes: 5
 //	duration: 20s

@@ -1,5 +1,5 @@
 // Package programs runs scenarios with a programs section, whose nodes are ordinary Go programs. Each runs in its own
-// process, on the simulated kernel. docs/existing-code.md is the manual, and experiments/harnesses/programs.md has the exact rules.
+// process, on the simulated kernel. docs/howto/test-a-program.md is the manual, and docs/reference/existing-code.md has the exact rules.
 //
 //	programs:
 //	  db: {package: ./cmd/db, nodes: [a, b, c], args: [--name, "{node}"]}

@@ -1,4 +1,4 @@
-// Package site builds and serves the interactive web page. See docs/web-page.md.
+// Package site builds and serves the interactive web page. See docs/howto/prepare-a-lecture.md.
 //
 // The page is the web directory, which needs no build step, plus the viewer from package trace. It runs scenarios in
 // engines (package engine) that are compiled to WebAssembly, so building the page needs Go and the source. The user's own

@@ -117,7 +117,7 @@ func TestTourWithAScenarioFile(t *testing.T) {
 }
 
 func TestTheTourInTheManual(t *testing.T) {
-	manual, err := os.ReadFile("../../../docs/web-page.md")
+	manual, err := os.ReadFile("../../../docs/howto/prepare-a-lecture.md")
 	require.NoError(t, err)
 	_, example, _ := strings.Cut(string(manual), "```yaml\n")
 	example, _, _ = strings.Cut(example, "```")

@@ -8,6 +8,7 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing/fstest"
 
@@ -104,8 +105,10 @@ func addCopies(files fstest.MapFS, tree fs.FS) error {
 
 // addExamples adds the manual's Go files that import lightcone. The files of one page with one package name are a package.
 func addExamples(files fstest.MapFS, tree fs.FS) error {
-	pages, _ := fs.Glob(tree, "docs/*.md") // the pattern is valid
-	for _, page := range append(pages, "README.md") {
+	// The patterns are valid.
+	top, _ := fs.Glob(tree, "docs/*.md")
+	nested, _ := fs.Glob(tree, "docs/*/*.md")
+	for _, page := range slices.Concat(top, nested, []string{"README.md"}) {
 		text, err := fs.ReadFile(tree, page)
 		if err != nil {
 			return err

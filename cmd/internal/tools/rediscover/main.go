@@ -1,5 +1,5 @@
 // Command rediscover measures how much CPU time a hunt needs to find known bugs in real Go code. It needs Linux, and runs
-// from the repository's root. make rediscover and make search-gain call it, and docs/evidence.md has their results.
+// from the repository's root. make rediscover and make search-gain call it, and docs/evidence/bugs-found.md has their results.
 //
 //	go run ./cmd/internal/tools/rediscover -bugs etcd-14370 -fixed
 //	go run ./cmd/internal/tools/rediscover -bugs planted -repeat 5 -without nothing,variations,failpoints

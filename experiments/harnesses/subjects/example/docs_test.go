@@ -11,7 +11,7 @@ func TestTheManualShowsThisTest(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if page, err := os.ReadFile("../../../../docs/existing-code.md"); err != nil || !strings.Contains(string(page), string(source)) {
-		t.Errorf("docs/existing-code.md does not contain store_test.go (error: %v)", err)
+	if page, err := os.ReadFile("../../../../docs/howto/test-a-cluster.md"); err != nil || !strings.Contains(string(page), string(source)) {
+		t.Errorf("docs/howto/test-a-cluster.md does not contain store_test.go (error: %v)", err)
 	}
 }

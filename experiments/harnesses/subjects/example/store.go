@@ -1,4 +1,4 @@
-// Package example is the example of docs/existing-code.md: a server that knows nothing of lightcone, and its test.
+// Package example is the example of docs/howto/test-a-cluster.md: a server that knows nothing of lightcone, and its test.
 package example
 
 import (

@@ -1,4 +1,4 @@
-// Links. All is in the fragment, which a browser sends to no server; docs/file-formats.md has the format.
+// Links. All is in the fragment, which a browser sends to no server; docs/reference/diagrams-and-web-page.md has the format.
 
 import { contents } from './engine.js';
 import { starterOf, watchedOf } from './starters.js';

@@ -2,7 +2,7 @@
 // simulated node, in virtual time.
 //
 // The host sends the time and the input. The node runs until it is idle, and replies with its output and its next timer.
-// docs/file-formats.md specifies this protocol. Shims add it to unmodified Go, Python and JavaScript programs. Any other
+// docs/reference/maelstrom.md specifies this protocol. Shims add it to unmodified Go, Python and JavaScript programs. Any other
 // program runs in real time behind the same interface.
 package lockstep
 

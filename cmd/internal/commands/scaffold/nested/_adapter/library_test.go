@@ -1,6 +1,6 @@
 package hunt
 
-// Fill in this file. lightcone's docs/existing-code.md has it filled in for etcd's Raft.
+// Fill in this file. lightcone's docs/howto/test-a-library.md has it filled in for etcd's Raft.
 // Once the test passes, optional_test.go lists the methods that make it more thorough.
 
 import "lightcone/sim"

@@ -1,4 +1,4 @@
-// The node's end of the protocol, which experiments/examples/maelstrom/lockstep.md specifies. Times are BigInt nanoseconds.
+// The node's end of the protocol, which docs/reference/maelstrom.md specifies. Times are BigInt nanoseconds.
 'use strict';
 const { readSync, writeSync } = require('fs');
 

@@ -1,4 +1,4 @@
-"""Runs one thread at a time, and ends the step when no thread can run. docs/file-formats.md specifies the protocol."""
+"""Runs one thread at a time, and ends the step when no thread can run. docs/reference/maelstrom.md specifies the protocol."""
 from __future__ import annotations
 
 import _random
