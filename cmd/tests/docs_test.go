@@ -175,8 +175,17 @@ func testCommands(t *testing.T, bin, page string) string {
 }
 
 // asLongAs cuts an output to the length of a block that shows only its first lines, and says so in a last line of three dots.
+// If the block also starts with such a line, it shows the output from the line that begins with the block's first two words.
 func asLongAs(block, out string) string {
 	const more = "...\n"
+	if shown, startsLater := strings.CutPrefix(block, more); startsLater {
+		start := strings.Join(strings.SplitN(shown, " ", 3)[:2], " ")
+		i := strings.Index("\n"+out, "\n"+start)
+		if i < 0 {
+			return out
+		}
+		return more + asLongAs(shown, out[i:])
+	}
 	shown, isExcerpt := strings.CutSuffix(block, "\n"+more)
 	if !isExcerpt {
 		return out

@@ -77,18 +77,19 @@ func TestInstallationFromAnArchive(t *testing.T) {
 	program := filepath.Join(home, "linked")
 	requireUsable(t, program, "PATH=") // without Go
 	sh(t, home, program+" new mine && cd mine && go test ./...")
-	requirePageCommands(t, program, webPage)
-	requirePageCommands(t, program, teachingTutorial)
+	for block := range consoleBlocks[teachingTutorial] {
+		requirePageCommands(t, program, teachingTutorial, block)
+	}
 }
 
-// requirePageCommands runs the serve and page commands in a page's console block.
-func requirePageCommands(t *testing.T, program, page string) {
+// requirePageCommands runs the serve and page commands in one of a page's console blocks.
+func requirePageCommands(t *testing.T, program, page string, block int) {
 	work := t.TempDir()
 	_, blocks := readme(t, page)
 	for _, b := range blocks {
 		saveFile(t, work, b)
 	}
-	for line := range strings.Lines(documented(t, page, 0)) {
+	for line := range strings.Lines(documented(t, page, block)) {
 		if args := words(line); args[1] == "serve" {
 			requireServes(t, work, program, args[1:])
 		} else {
