@@ -587,7 +587,7 @@ checks:
       - {test: ./sim/simtest, tier: full, run: Disguised/.*/plain, flags: -under-main}
   - name: explore
     about: the untimed model checker on the published bugs and Raft, and against Spin
-    protects: docs/evidence/finding-bugs.md#measured-results
+    protects: docs/evidence/finding-bugs.md#the-model-checker
     changes:
       - internal/search/untimed, or sim.Solo
     level: soak

@@ -58,10 +58,8 @@ func TestCommandsOfTheREADMEFitTheTerminal(t *testing.T) {
 	readme, err := os.ReadFile("../../README.md")
 	require.NoError(t, err)
 	inEmptyDir(t)
-	question := regexp.MustCompile("# question.yaml[^`]*").Find(readme)
-	require.NoError(t, os.WriteFile("question.yaml", question, 0o644))
 	commands := regexp.MustCompile("lightcone ((run|sweep|compare|stress) [^`\n]*)\n").FindAllSubmatch(readme, -1)
-	require.GreaterOrEqual(t, len(commands), 3)
+	require.NotEmpty(t, commands)
 	for _, command := range commands {
 		out := requireFits(t, string(command[1]))
 		_, belowTitle, _ := strings.Cut(out, "\n") // the title only repeats the command

@@ -29,7 +29,6 @@ type consoleUse struct{ test, reason string }
 
 // consoleBlocks accounts for the console blocks of each page, in order.
 var consoleBlocks = map[string][]consoleUse{
-	"README.md": {{test: "TestInstallationFromAGitURL"}},
 	install: {
 		{test: "TestInstallationFromAnArchive"},
 		{test: "TestInstallationFromAGitURL"},

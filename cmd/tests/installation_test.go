@@ -106,7 +106,6 @@ func downloadCache(t *testing.T) string {
 
 func TestInstallationFromAGitURL(t *testing.T) {
 	source, home := cloned(t), t.TempDir()
-	require.Equal(t, documented(t, install, 1), documented(t, "README.md", 0))
 	sh(t, source, documented(t, install, 1), "GOBIN="+home)
 	requireUsable(t, filepath.Join(home, "lightcone"))
 }

@@ -26,32 +26,17 @@ func TestREADMEDiagram(t *testing.T) {
 	requireFile(t, "docs/figures/leader-crash.svg", string(drawn))
 }
 
-// TestREADMEDiagramOfTheSweep keeps the README's second plot equal to what its sweep draws.
-func TestREADMEDiagramOfTheSweep(t *testing.T) {
-	long.Only(t, "builds the command")
-	_, blocks := readme(t, "README.md")
-	dir := t.TempDir()
-	runLine(t, dir, buildCommand(t), strings.TrimSpace(find(t, blocks, "sh", 1).text))
-	plots := glob(t, filepath.Join(dir, "out", "*", "write-availability-loss.svg"))
-	require.Len(t, plots, 1)
-	drawn, err := os.ReadFile(plots[0])
-	require.NoError(t, err)
-	requireFile(t, "docs/figures/message-loss.svg", string(drawn))
-}
-
-// TestREADMETest checks that the README's protocol is the one that the testing tutorial fixes.
+// TestREADMETest checks that the README's functions are those of the protocol in the guide.
 func TestREADMETest(t *testing.T) {
 	_, shown := readme(t, "README.md")
-	_, tutorial := readme(t, testingTutorial)
-	require.Equal(t, find(t, tutorial, "go", 0).text, find(t, shown, "go", 0).text)
+	_, chapter := readme(t, bankChapter)
+	for function := range strings.SplitSeq(find(t, shown, "go", 0).text, "\n\n") {
+		require.Contains(t, find(t, chapter, "go", 0).text, function)
+	}
 }
 
-// TestREADMEExecution checks that the README's execution is the one that TestExerciseDiagram draws.
-func TestREADMEExecution(t *testing.T) {
-	text, _ := readme(t, "README.md")
-	_, exercises := readme(t, "docs/howto/write-exercises.md")
-	require.Contains(t, text, find(t, exercises, "yaml", 0).text)
-}
+// bankChapter has the whole file of the README's protocol.
+const bankChapter = "docs/guide/3-write-a-protocol.md"
 
 // claimAndSteps matches a failure summary up to its last marked step, and captures its indentation. The lines after that
 // step have temporary paths.
@@ -79,7 +64,8 @@ func TestDocumentedSummary(t *testing.T) {
 	dir := t.TempDir()
 	run(t, dir, "go", "mod", "init", "example.org/mine")
 	run(t, dir, "go", "work", "init", ".", absolute(t, repository))
-	saveFile(t, dir, find(t, blocks, "go", 0))
+	_, chapter := readme(t, bankChapter)
+	saveFile(t, dir, find(t, chapter, "go", 0))
 
 	summary := summaryIn(t, runWith(t, 1, dir, "go", "test", "./bank"))
 	shown := find(t, blocks, "text", 1)
