@@ -34,7 +34,7 @@ var consoleBlocks = map[string][]consoleUse{
 		{test: "TestInstallationFromAGitURL"},
 	},
 	contributing:                     {{test: "TestInstallationByVersion"}, {test: "TestInstallationByVersion"}},
-	teachingTutorial:                 {{test: "TestInstallationFromAnArchive"}, {test: "TestInstallationFromAnArchive"}},
+	teachingTutorial:                 {{test: "TestInstallationFromAnArchive"}},
 	etcdReport:                       {{test: "TestEtcdReproduction"}},
 	"docs/howto/find-flaky-tests.md": {{test: "TestTestingTutorial"}, {reason: "it needs a student's solution"}, {reason: "it needs Docker, and downloads an image"}},
 	livePage:                         {{test: "TestLivePage"}},
@@ -49,8 +49,8 @@ var consoleBlocks = map[string][]consoleUse{
 	"notebooks/README.md": {
 		{reason: "apt-get changes the system and needs root, and Jupyter's server is interactive; make notebooks executes the notebooks"},
 		{test: "TestGradingCommand"},
-		{reason: "it needs Python with pandas; notebooks/test_own_labs.py follows it in make notebooks"},
 	},
+	"docs/howto/write-a-lab.md": {{reason: "it needs Python with pandas; notebooks/test_own_labs.py follows it in make notebooks"}},
 }
 
 // TestConsoleBlocksAreAccountedFor fails if a page has a console block that no test runs, unless a reason is listed.

@@ -26,7 +26,7 @@ func TestLibraryPage(t *testing.T) {
 	require.Contains(t, runWith(t, 1, host, "sh", "-ec", hunt), "fill in library_test.go")
 
 	text, blocks := readme(t, libraryPage)
-	adapter := find(t, blocks, "go", 1).text // the first one is a test of a cluster
+	adapter := find(t, blocks, "go", 0).text
 	file := filepath.Join(host, "hunt", "library_test.go")
 	write(t, file, adapter)
 	report := runWith(t, 1, host, "sh", "-ec", hunt)

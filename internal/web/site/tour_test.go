@@ -119,7 +119,8 @@ func TestTourWithAScenarioFile(t *testing.T) {
 func TestTheTourInTheManual(t *testing.T) {
 	manual, err := os.ReadFile("../../../docs/howto/prepare-a-lecture.md")
 	require.NoError(t, err)
-	_, example, _ := strings.Cut(string(manual), "```yaml\n")
+	_, example, found := strings.Cut(string(manual), "```yaml\n# majority.yaml\n")
+	require.True(t, found)
 	example, _, _ = strings.Cut(example, "```")
 	_, problems := readTour(t, "majority.yaml", example)
 	require.Empty(t, problems)
