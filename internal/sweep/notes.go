@@ -74,7 +74,7 @@ func (w *Swept) olderRuns() (notes []caveats.Note) {
 	notes = append(notes, unpooled(w.Table)...)
 	if w.older > 0 && w.older == len(w.Table.Rows) {
 		notes = append(notes, caveats.New(caveats.Ordinary, "An earlier version made these runs.").
-			More(" The changelog lists the results that have been corrected since."))
+			More(" The changelog says which results to measure again."))
 	}
 	return notes
 }

@@ -8,7 +8,7 @@ import (
 
 // VersionNote returns a warning if another version of lightcone measured any of the results, and otherwise "".
 func (r *Results) VersionNote() string {
-	const advice = "The changelog lists the metrics that have been corrected; run those again."
+	const advice = "The changelog says which results to measure again."
 	switch {
 	case r.Version != scenario.Version:
 		return fmt.Sprintf("Version %s wrote %s, and may have measured differently. %s", r.Version, r.Dir, advice)
