@@ -10,7 +10,7 @@ import (
 )
 
 // TestGoldenFates pins the outcomes of 2,000 messages on each of six links, under each model in turn. A change here
-// changes every trace, and must be listed under Seeds in the changelog.
+// changes every trace, and must be listed in the changelog.
 func TestGoldenFates(t *testing.T) {
 	const golden uint64 = 15269079729518333081
 	h := fnv.New64a()

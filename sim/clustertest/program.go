@@ -13,7 +13,7 @@ import (
 )
 
 // Program is a main package that runs as a node, unmodified and in a process of its own. It is built in its own module,
-// without cgo or the race detector. It reports operations and violations as JSON lines; see docs/howto/test-a-program.md.
+// without cgo or the race detector. It reports operations and violations as JSON lines; see docs/reference/existing-code.md.
 type Program struct {
 	// Package is a folder, relative to the test's; an import path that the test's module provides; or a released
 	// version, such as go.etcd.io/etcd/server/v3@v3.6.5.

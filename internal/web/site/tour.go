@@ -24,7 +24,7 @@ var welcome []byte
 
 const welcomeName = "five-servers"
 
-// Tour is a question on the start page, and the steps that answer it. See docs/howto/prepare-a-lecture.md.
+// Tour is a question on the start page, and the steps that answer it. See docs/reference/diagrams-and-web-page.md.
 type Tour struct {
 	Name, Question, Topic string
 	Algorithm             string // named on the start page; the first step's protocol unless the file gives it

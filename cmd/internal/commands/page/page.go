@@ -29,7 +29,7 @@ type paging struct {
 
 func (p *paging) flags(cmd *cobra.Command) {
 	cmd.Flags().StringArrayVar(&p.scenarios, "scenario", nil, "add a scenario to the page; the first one is shown when the page opens (default: the scenario.yaml in the current directory, if any)")
-	cmd.Flags().StringArrayVar(&p.tours, "tour", nil, "add a guided tour to the start page (docs/howto/prepare-a-lecture.md has the format)")
+	cmd.Flags().StringArrayVar(&p.tours, "tour", nil, "add a guided tour to the start page (docs/reference/diagrams-and-web-page.md has the format)")
 	cmd.Flags().StringVar(&p.from, "lightcone", "", "the directory with lightcone's source (default: the source of this program)")
 }
 
