@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -22,7 +23,9 @@ var update = flag.Bool("update", false, "rewrite the command output, the code an
 
 // Pages that some test reads by name.
 const (
-	protocols       = "docs/guide/3-write-a-protocol.md"
+	declarePage     = "docs/howto/declare-a-protocol.md"
+	flakyPage       = "docs/howto/find-flaky-tests.md"
+	raftPage        = "docs/howto/build-on-raft.md"
 	install         = "docs/howto/install.md"
 	fixingTutorial  = "docs/howto/test-a-program.md"
 	testingTutorial = "docs/guide/3-write-a-protocol.md"
@@ -55,12 +58,12 @@ func rewrite(t *testing.T, page, whole string, b block, text string) {
 
 // TestDocumentedCommands runs the commands in the sh blocks of the README and the manual, in one fresh directory for each page.
 // If a text block follows a command, it must equal the output. Blocks of the language console need a shell or keep running;
-// consoleBlocks names the test that runs each of them.
+// consoleBlocks names the test that runs each of them. TestTestingTutorial runs the pages that create a module.
 func TestDocumentedCommands(t *testing.T) {
 	long.Only(t, "builds the command, and runs whole studies")
 	bin := buildCommand(t)
 	for _, name := range append(manualPages(t), "../../README.md", "../../protocols/classics/README.md") {
-		if page := filepath.ToSlash(name)[len("../../"):]; page != testingTutorial {
+		if page := filepath.ToSlash(name)[len("../../"):]; page != flakyPage && !slices.Contains(bankChapters, page) {
 			t.Run(page, func(t *testing.T) {
 				if page == fixingTutorial && runtime.GOOS != "linux" {
 					t.Skip("programs need Linux")
@@ -71,35 +74,6 @@ func TestDocumentedCommands(t *testing.T) {
 		}
 	}
 	t.Run("reference", func(t *testing.T) { testReference(t, bin) })
-}
-
-// TestTestingTutorial follows the tutorial that creates a module, including the fix that it describes.
-func TestTestingTutorial(t *testing.T) {
-	tier.OnlyFull(t, "builds a module")
-	if runtime.GOOS != "linux" {
-		t.Skip("the last step needs Linux")
-	}
-	shop := testCommands(t, buildCommand(t), testingTutorial)
-	module := filepath.Join(shop, "..", "mine")
-	text, blocks := readme(t, testingTutorial)
-	testFlakyExample(t, shop, find(t, blocks, "text", 0).text)
-	fix := regexp.MustCompile("replace `(.+?)` with `(.+?)`").FindStringSubmatch(text)
-	require.NotNil(t, fix)
-	write(t, filepath.Join(module, "bank", "bank_test.go"), strings.Replace(find(t, blocks, "go", 0).text, fix[1], fix[2], 1))
-	run(t, module, "go", "test", "./bank")
-}
-
-// testFlakyExample checks that the tutorial's diagram is what the command wrote.
-func testFlakyExample(t *testing.T, module, report string) {
-	const diagram = "../../docs/figures/flaky-schedule.svg"
-	drawn, err := os.ReadFile(filepath.Join(module, regexp.MustCompile(`diagram: (.*)`).FindStringSubmatch(report)[1]))
-	require.NoError(t, err)
-	if *update {
-		write(t, diagram, string(drawn))
-	}
-	committed, err := os.ReadFile(diagram)
-	require.NoError(t, err)
-	require.Equal(t, string(drawn), string(committed), "run make figures")
 }
 
 // built holds the command, which the tests share because linking it takes seconds.
@@ -306,20 +280,6 @@ func requireFile(t *testing.T, name, text string) {
 	require.Equal(t, text, string(have), "%s is out of date: run make figures", name)
 }
 
-// TestREADMEProtocol checks that the protocol shown in the docs matches protocols/pingpong.
-func TestREADMEProtocol(t *testing.T) {
-	code, err := os.ReadFile("../../protocols/pingpong/pingpong.go")
-	require.NoError(t, err)
-	text, blocks := readme(t, protocols)
-	first := find(t, blocks, "go", 0)
-	if *update {
-		rewrite(t, protocols, text, first, string(code))
-		_, blocks = readme(t, protocols)
-		first = find(t, blocks, "go", 0)
-	}
-	require.Equal(t, string(code), first.text)
-}
-
 // TestREADMEQuestions runs the commands in the table of first questions, each of which must draw something.
 func TestREADMEQuestions(t *testing.T) {
 	long.Only(t, "builds the command, and runs whole studies")
@@ -333,17 +293,16 @@ func TestREADMEQuestions(t *testing.T) {
 	}
 }
 
-// TestREADMEModule runs the test from the protocols page in a separate module, which imports lightcone as the page
+// TestREADMEModule runs the test from the page on installing in a separate module, which imports lightcone as the page
 // describes.
 func TestREADMEModule(t *testing.T) {
 	long.Only(t, "builds two modules")
-	text, _ := readme(t, install)
-	_, blocks := readme(t, protocols)
+	text, blocks := readme(t, install)
 	for _, way := range []string{"go mod edit -require lightcone@v0.0.0 -replace lightcone=../lightcone", "go work init . ../lightcone"} {
 		require.Contains(t, text, "`"+way+"`")
 		dir := t.TempDir()
 		write(t, filepath.Join(dir, "go.mod"), "module example.org/mine\n\ngo 1.26.0\n")
-		write(t, filepath.Join(dir, "mine_test.go"), find(t, blocks, "go", 1).text)
+		write(t, filepath.Join(dir, "mine_test.go"), find(t, blocks, "go", 0).text)
 		line := strings.Fields(strings.Replace(way, "../lightcone", absolute(t, repository), 1))
 		run(t, dir, line[0], line[1:]...)
 		require.Contains(t, run(t, dir, "go", "test", "-count=1", "-v", "."), "--- PASS: Test")

@@ -47,10 +47,12 @@ func TestAFolderIsAStudy(t *testing.T) {
 }
 
 // Adding a protocol takes a folder, an import and a line in the catalog. The command then lists the protocol, runs it
-// and knows its parameters. The test uses the example from the protocols page.
+// and knows its parameters. The test uses the example from the page on declaring a protocol.
 func TestAFolderIsAProtocol(t *testing.T) {
 	long.Only(t, "builds the command")
-	_, blocks := readme(t, protocols)
+	_, blocks := readme(t, declarePage)
+	pingpong, err := os.ReadFile("../../protocols/pingpong/pingpong.go")
+	require.NoError(t, err)
 	catalog, err := os.ReadFile("../../protocols/catalog.go")
 	require.NoError(t, err)
 	list := string(catalog)
@@ -59,8 +61,8 @@ func TestAFolderIsAProtocol(t *testing.T) {
 		list = strings.Replace(list, line[0], line[0]+line[1], 1)
 	}
 	bin := withFiles(t, map[string]string{
-		"protocols/mine/mine.go":    strings.Replace(find(t, blocks, "go", 0).text, "package pingpong", "package mine", 1),
-		"protocols/mine/declare.go": find(t, blocks, "go", 2).text,
+		"protocols/mine/mine.go":    strings.Replace(string(pingpong), "package pingpong", "package mine", 1),
+		"protocols/mine/declare.go": find(t, blocks, "go", 0).text,
 		"protocols/catalog.go":      list,
 	})
 	dir := t.TempDir()

@@ -23,7 +23,7 @@ func TestLivePage(t *testing.T) {
 	run(t, module, "rm", "-r", "lock", "main.go")
 	run(t, module, "mkdir", "lock", "node")
 
-	manual, _ := readme(t, protocols)
+	manual, _ := readme(t, raftPage)
 	source := regexp.MustCompile("(?s)// lock/lock_test.go\n(.*?)(func TestLock.*?)```").FindStringSubmatch(manual)
 	fixed := strings.NewReplacer("\tif l.Leader() {\n\t\t\tl.State.Token++", "\tl.State.Token++\n\t\tif l.Leader() {",
 		"\t\"testing\"\n", "", "\t\"lightcone/sim/simtest\"\n", "")

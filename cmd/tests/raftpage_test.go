@@ -23,17 +23,17 @@ func exampleModule(t *testing.T) (dir string) {
 	return dir
 }
 
-// failingExample saves one of the page's Go blocks in a module of its own, and checks that it fails as a text block shows.
-func failingExample(t *testing.T, pkg string, goBlock, textBlock int) (dir string, file block, blocks []block) {
+// failingExample saves a page's first Go block in a module of its own, and checks that it fails as the first text block shows.
+func failingExample(t *testing.T, page, pkg string) (dir string, file block, blocks []block) {
 	t.Helper()
 	dir = exampleModule(t)
-	text, blocks := readme(t, protocols)
-	file = find(t, blocks, "go", goBlock)
+	text, blocks := readme(t, page)
+	file = find(t, blocks, "go", 0)
 	saveFile(t, dir, file)
 
 	summary := summaryIn(t, runWith(t, 1, dir, "go", "test", pkg))
-	if shown := find(t, blocks, "text", textBlock); *update {
-		rewrite(t, protocols, text, shown, summary)
+	if shown := find(t, blocks, "text", 0); *update {
+		rewrite(t, page, text, shown, summary)
 	} else {
 		require.Equal(t, shown.text, summary, "run make figures")
 	}
@@ -51,7 +51,7 @@ func replaceOnce(t *testing.T, file block, old, replacement string) block {
 // fixedLock returns the page's lock service with the fix that the page gives. Below the full tier, its hunt is shorter.
 func fixedLock(t *testing.T, file block) block {
 	t.Helper()
-	text, _ := readme(t, protocols)
+	text, _ := readme(t, raftPage)
 	require.Contains(t, text, "Move `l.State.Token++` before `if l.Leader() {`")
 	file = replaceOnce(t, file, "if l.Leader() {\n\t\t\tl.State.Token++", "l.State.Token++\n\t\tif l.Leader() {")
 	const defaultBudget = 0
@@ -61,11 +61,11 @@ func fixedLock(t *testing.T, file block) block {
 
 // TestDocumentedLockService runs the page's lock service in a module of its own, first with its bug and then with its fix.
 func TestDocumentedLockService(t *testing.T) {
-	dir, file, blocks := failingExample(t, "./lock", 5, 0)
+	dir, file, blocks := failingExample(t, raftPage, "./lock")
 
 	// The fixed service also gets the property of the section on several groups.
 	file = fixedLock(t, file)
-	file = replaceOnce(t, file, "tokensDiffer},", "tokensDiffer}, "+strings.TrimSpace(find(t, blocks, "go", 6).text)+",")
+	file = replaceOnce(t, file, "tokensDiffer},", "tokensDiffer}, "+strings.TrimSpace(find(t, blocks, "go", 1).text)+",")
 	file = replaceOnce(t, file, `"lightcone/sim"`, `"lightcone/sim"; "lightcone/sim/property"`)
 	saveFile(t, dir, file)
 	run(t, dir, "go", "test", "./lock")
@@ -74,8 +74,8 @@ func TestDocumentedLockService(t *testing.T) {
 // Readers copy the lock service with its properties, so those must catch a mistake in any of its rules.
 func TestDocumentedLockServiceCatchesMistakes(t *testing.T) {
 	dir := exampleModule(t)
-	_, blocks := readme(t, protocols)
-	fixed := fixedLock(t, find(t, blocks, "go", 5))
+	_, blocks := readme(t, raftPage)
+	fixed := fixedLock(t, find(t, blocks, "go", 0))
 	for _, mistake := range []struct{ name, old, replacement, want string }{
 		{"no new token", "l.State.Token++", "", `"tokens differ" violated`},
 		{"no response", "env.Send(c.Client, Granted{c, l.State.Token})", "", `"both are served" violated`},
@@ -95,7 +95,7 @@ func TestDocumentedLockServiceCatchesMistakes(t *testing.T) {
 
 // TestDocumentedTransactions runs the page's example of txn.Isolated, first with its bug and then with its fix.
 func TestDocumentedTransactions(t *testing.T) {
-	dir, file, _ := failingExample(t, "./store", 7, 1)
+	dir, file, _ := failingExample(t, "docs/howto/test-transactions.md", "./store")
 
 	saveFile(t, dir, replaceOnce(t, file, "true { // should be: m.Old == s.V", "m.Old == s.V {"))
 	run(t, dir, "go", "test", "./store")
