@@ -195,7 +195,7 @@ func TestTooManyOutagesAreAnError(t *testing.T) {
 	if long.Brief() {
 		t.Skip("draws a million outages")
 	}
-	_, err := Model{Laws: []Law{Renewal{Up: dist.Exponential{Mean: 10}, Down: dist.Exponential{Mean: 10}}}, Until: 3600 * sec}.Draw(1, 3)
+	_, err := Model{Laws: []Law{Renewal{Up: dist.Exponential{Mean: 10 * sim.Microsecond}, Down: dist.Exponential{Mean: 10 * sim.Microsecond}}}, Until: 3600 * sec}.Draw(1, 3)
 	require.EqualError(t, err, "fault: Model.Laws generate more than 1048576 outages before 1h0m0s, want fewer; the limit was reached in Laws[0] (crash)")
 }
 
