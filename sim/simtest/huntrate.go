@@ -45,9 +45,8 @@ func (b *rateBudget) left() uint64 { return b.total() - min(b.afterFailure, b.to
 // measure records how often a failure recurs with fresh seeds. The style of a failing run often exposes its bug far more
 // often than the whole hunt does, so only its work limits that step.
 func (h *hunt) measure(ctx context.Context, f *finding) error {
-	// The replay of a seed writes the same repro again, and one seed cannot tell how often the failure recurs.
-	if earlier, err := h.readCase(h.reproName(f)); h.request.OneSeed && err == nil && earlier.Recurrence != nil {
-		f.Recurrence = earlier.Recurrence
+	if earlier := h.earlierRecurrence(f); earlier != nil {
+		f.Recurrence = earlier
 		return nil
 	}
 	steps := h.cheapFreshSteps(f.Best.Trial, search.DefaultReruns)
@@ -63,6 +62,19 @@ func (h *hunt) measure(ctx context.Context, f *finding) error {
 		return nil
 	}
 	return err
+}
+
+// earlierRecurrence returns the rates in the repro that the replay of a seed is about to write again, or nil. They must stay,
+// since one seed cannot tell how often the failure recurs.
+func (h *hunt) earlierRecurrence(f *finding) *search.Recurrence {
+	if !h.request.OneSeed {
+		return nil
+	}
+	earlier, err := h.readCase(h.reproName(f))
+	if err != nil {
+		return nil
+	}
+	return earlier.Recurrence
 }
 
 // cheapFreshSteps is like freshSteps, with a limit on the runs that have the minimized faults. Those faults fit the timing

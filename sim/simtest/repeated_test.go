@@ -3,6 +3,7 @@ package simtest
 import (
 	"cmp"
 	"errors"
+	"io"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/search"
 	"lightcone/internal/search/harness"
 	"lightcone/internal/text/progress"
 	"lightcone/sim"
@@ -113,4 +115,25 @@ func TestNoRerunsRunsHandlersOnlyInTrueStates(t *testing.T) {
 		require.ErrorContains(t, h.run(), "an entry is there twice")
 		require.Equal(t, noReruns, corruptions.Load() == 0)
 	}
+}
+
+// The repro is saved once before its summary repeats handlers, and once afterward.
+func TestReplayOfASeedKeepsTheRatesOfItsRepro(t *testing.T) {
+	t.Setenv("TMPDIR", t.TempDir())
+	ratesAfter := func(r harness.Request) *search.Recurrence {
+		h, err := newHunt(&fakeT{name: "TestHunt"}, ledgers(func() {}), HuntOptions{Events: smallBudget}, r)
+		require.NoError(t, err)
+		h.driver.Progress = &progress.Line{Out: io.Discard}
+		err = h.run()
+		require.Error(t, err)
+		repro, err := h.readCase(reproOf(t, err.Error()).Repro)
+		require.NoError(t, err)
+		return repro.Recurrence
+	}
+	measured := ratesAfter(harness.Request{})
+	require.Greater(t, len(measured.Seeds), 1)
+	printed, _ := printedBeforeRepeating(t, harness.Request{})
+	seed, err := strconv.ParseUint(capture(t, printed, `seed (\d+) failed`), 10, 64)
+	require.NoError(t, err)
+	require.Equal(t, measured, ratesAfter(harness.Request{OneSeed: true, Seed: seed}))
 }
