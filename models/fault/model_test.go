@@ -189,8 +189,8 @@ func TestModelValidateReportsAllProblems(t *testing.T) {
 	require.EqualError(t, err, "fault: Model is for 0 nodes, want at least 1")
 }
 
-// A distribution in the wrong unit causes an error instead of an endless run. Here a mean of 10 ns was meant to be 10
-// s.
+// A distribution in the wrong unit causes an error instead of an endless run. Here a mean of 10 µs was meant to be
+// 10 s.
 func TestTooManyOutagesAreAnError(t *testing.T) {
 	if long.Brief() {
 		t.Skip("draws a million outages")
