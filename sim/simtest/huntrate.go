@@ -71,11 +71,13 @@ func (h *hunt) earlierRecurrence(f *finding) *search.Recurrence {
 		return nil
 	}
 	earlier, err := h.readCase(h.reproName(f))
-	if err != nil {
+	if err != nil || !hasRates(earlier.Recurrence) { // without rates, it may be this replay's own first save
 		return nil
 	}
 	return earlier.Recurrence
 }
+
+func hasRates(r *search.Recurrence) bool { return r != nil && len(r.Rates) > 0 }
 
 // cheapFreshSteps is like freshSteps, with a limit on the runs that have the minimized faults. Those faults fit the timing
 // of one seed, and seldom fail with another.

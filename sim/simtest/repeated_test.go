@@ -135,5 +135,9 @@ func TestReplayOfASeedKeepsTheRatesOfItsRepro(t *testing.T) {
 	printed, _ := printedBeforeRepeating(t, harness.Request{})
 	seed, err := strconv.ParseUint(capture(t, printed, `seed (\d+) failed`), 10, 64)
 	require.NoError(t, err)
-	require.Equal(t, measured, ratesAfter(harness.Request{OneSeed: true, Seed: seed}))
+	replay := harness.Request{OneSeed: true, Seed: seed}
+	require.Equal(t, measured, ratesAfter(replay))
+
+	t.Setenv("TMPDIR", t.TempDir())
+	require.NotEmpty(t, ratesAfter(replay).Rates, "without an earlier repro, the replay measures the rates itself")
 }
