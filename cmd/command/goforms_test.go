@@ -69,3 +69,10 @@ func TestGoFormsGiveTheDigestsOfTheirFlags(t *testing.T) {
 	}
 	require.Len(t, digests, len(goForms), "each form changes the run")
 }
+
+// A scenario's times have units, and a swarm may scale them down.
+func TestScenarioMayHaveMeanTimesBelowAMicrosecond(t *testing.T) {
+	t.Chdir(t.TempDir())
+	code, _, errs := lightcone(t, "run", "idle", "--duration", "5s", "--set", "faults=[{kind: pause, up: 1s, down: exponential(mean=800ns)}]")
+	require.Equal(t, exitPass, code, errs)
+}

@@ -37,7 +37,7 @@ var layers = []string{
 	"protocols/consensus protocols/kv protocols/traffic protocols/internal/...",
 	"protocols/*",
 	"protocols/abd protocols/clocks protocols/mutex protocols internal/testkit/epaxos", // these are built from other protocols
-	"models/... internal/input/sheet internal/stats/...",
+	"models/... internal/input/sheet internal/input/withunit internal/stats/...",
 	"internal/setup/faultkind",
 
 	// The search for failures. simtest.Main rebuilds a test, but simulates no kernel.

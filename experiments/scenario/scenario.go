@@ -6,7 +6,6 @@ import (
 	"lightcone/experiments/scenario/internal/datafile"
 	"lightcone/experiments/scenario/internal/hardware"
 	"lightcone/experiments/scenario/internal/short"
-	"lightcone/internal/analysis/meter"
 	"lightcone/internal/analysis/unmodeled"
 	"lightcone/internal/draw/report"
 	"lightcone/internal/input/document"
@@ -157,9 +156,7 @@ type Account struct {
 	Fell            *trace.Focus    // where the first check failed; nil if none did
 	Tabled          map[string]bool // the metrics that Table covers
 	Books           Books
-	Assumed         string         // a note on the settings that an import marked as assumed; "" if there are none
-	Stuck           string         // why the system has not recovered after its faults ended; "" if it has, or if faults are still active
-	Latencies       []meter.Period // in time order; nil if surges change the load
+	Assumed         string // a note on the settings that an import marked as assumed; "" if there are none
 
 	// Only an External system sets these.
 	Operations   [][]uint64       // for each client, the numbers of the operations that it started, as in Edits.Operations

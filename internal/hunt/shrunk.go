@@ -288,7 +288,7 @@ func (s *Shrunk) reduction() search.Reduction {
 		r.Lines = append(r.Lines, p.Named(line))
 	}
 	r.Lines = append(r.Lines, lossesThatMatter(lossesOf(s.Outcome), s.evidence())...)
-	if lost := s.Outcome.Result.Stats.Dropped[sim.Loss]; lost > 0 && s.Before.Mishaps == 0 && p.Scenario.Network.LosesMessages() {
+	if lost := s.Outcome.Result.Stats.Dropped[sim.Loss]; lost > 0 && s.Before.Mishaps == 0 && p.Scenario.Network.LosesIndependently() {
 		r.Lines = append(r.Lines, fmt.Sprint("messages lost at random throughout the run: ", lost))
 	}
 	return r

@@ -101,6 +101,8 @@ type runStats struct {
 	record *model.Record
 	world  *sim.World
 	faults *followup.Faults // nil unless pending operations are to be followed
+
+	whyStuck string
 }
 
 // FollowUnder makes Close follow the users' pending operations past the end of the run.
@@ -141,8 +143,7 @@ func (b *runStats) Close(o *scenario.Outcome) error {
 	warnIfDead(o, r)
 	b.follow()
 	analysis := findings.Analyze(r)
-	o.Account.Stuck = whyStuck(o.Plan.Scenario, r, analysis)
-	o.Account.Latencies = steadyLatencies(r)
+	b.whyStuck = whyStuck(o.Plan.Scenario, r, analysis)
 	measures := analysis.Measures
 	if s := o.Plan.Scenario; len(s.Faults) > 0 || s.Domains != nil {
 		measures = analysis.MeasuresUnderFaults
@@ -190,8 +191,12 @@ func (b *runStats) Close(o *scenario.Outcome) error {
 	return err
 }
 
-// steadyLatencies returns the users' latencies by period, or nil if surges change the load.
-func steadyLatencies(r *model.Record) (periods []meter.Period) {
+// WhyStuck explains why the system has not recovered after its faults ended. It returns "" for any other run.
+func (b *runStats) WhyStuck() string { return b.whyStuck }
+
+// SteadyLatencies returns the users' latencies by period, or nil if surges change the load.
+func (b *runStats) SteadyLatencies() (periods []meter.Period) {
+	r := b.record
 	if len(r.System.Users.Surges) > 0 {
 		return nil
 	}

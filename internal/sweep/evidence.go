@@ -160,7 +160,7 @@ func longestResponse(h check.History) (longest time.Duration) {
 func growingCounts(o *scenario.Outcome, notes []caveats.Note) (names []string) {
 	// The recovery point is only a lower bound while a replaced primary goes on taking writes.
 	isLosing := slices.ContainsFunc(o.Measures, func(m result.Measure) bool { return m.Name == metrics.RecoveryPoint && m.Above })
-	isDown := caveats.Has(notes, caveats.Down) || o.Account.Stuck != ""
+	isDown := caveats.Has(notes, caveats.Down) || whyStuck(o) != ""
 	for _, m := range o.Measures {
 		grows := false
 		switch m.Name {

@@ -393,7 +393,7 @@ func (s *Sweep) levelsAt(point int) (levels []string) {
 // record encodes the record of a run.
 func (s *Sweep) record(point int, o *scenario.Outcome) ([]byte, error) {
 	r := record{Revision: recordRevision, Seed: o.Plan.Seed, Verdict: o.InAll().String(), Digest: scenario.Hex(o.Result.Digest), Events: o.Result.Events,
-		VirtualTime: float64(o.Result.Now) / 1e9, Values: []recordValue{}, Stuck: o.Account.Stuck}
+		VirtualTime: float64(o.Result.Now) / 1e9, Values: []recordValue{}, Stuck: whyStuck(o)}
 	r.Notes = o.ClassifiedKinds()
 	r.Reserved = caveats.Texts(r.Notes)
 	r.Random = o.Plan.Scenario.FailsByChance()

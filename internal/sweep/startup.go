@@ -36,7 +36,7 @@ func startupOf(o *scenario.Outcome) *startup {
 		}
 		s.Sum[i], s.N[i] = s.Sum[i]+sum, s.N[i]+float64(n)
 	}
-	for _, p := range o.Account.Latencies {
+	for _, p := range steadyLatencies(o) {
 		add(p.From, p.Sum, p.N)
 	}
 	for i := range o.History {

@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -58,7 +59,8 @@ func RandomCrashes(mtbf, mttr time.Duration) Spec {
 }
 
 // Inject returns the value of sim.Config.Faults for a list of faults. It combines them as a scenario does: a node stays down
-// until the last of its outages has ended, and each partition heals on its own. Pass all faults of a run in one call.
+// until the last of its outages has ended, and each partition heals on its own. Pass all faults of a run in one call. To
+// target a role, such as the leader, use an [Agenda].
 //
 // If the list has only the results of [CrashAt], [PauseAt] and [PartitionAt], Inject returns one sim.Schedule, which a model
 // checker accepts too. sim.New refuses an invalid fault, and a run fails at an action on a node that does not exist.
@@ -100,6 +102,7 @@ func scheduleOf(faults []Spec) (sim.Schedule, error) {
 // with the shorter one, since each node and generator has its own random stream.
 type growingPlan struct {
 	faults   []Spec
+	seed     uint64
 	horizon  sim.Time
 	schedule sim.Schedule // never modified, so clones share it
 	next     int
@@ -107,6 +110,12 @@ type growingPlan struct {
 
 // Validate reports every problem with the faults. sim.New calls it.
 func (g *growingPlan) Validate(nodes int) error {
+	for i, s := range g.faults {
+		// The action of such a fault carries its own end, which a plan omits if it lies beyond the horizon.
+		if len(s.Roles) > 0 {
+			return fmt.Errorf("fault: Inject: fault %d targets a role, want only nodes; for roles, use an Agenda", i)
+		}
+	}
 	a := Agenda{Faults: g.faults, Nodes: nodes, Until: firstHorizon}
 	_, err := a.Draw(0)
 	return err
@@ -115,14 +124,17 @@ func (g *growingPlan) Validate(nodes int) error {
 const firstHorizon sim.Time = sim.Second
 
 // Next implements sim.Fault.
-func (g *growingPlan) Next(_ sim.Time, v sim.View, _ *sim.Rand) (sim.Time, sim.Action, bool) {
+func (g *growingPlan) Next(_ sim.Time, v sim.View, r *sim.Rand) (sim.Time, sim.Action, bool) {
+	if g.horizon == 0 {
+		g.seed = planSeed(v, *r)
+	}
 	for g.next == len(g.schedule) {
 		if g.horizon > sim.Never/2 {
 			return 0, nil, false
 		}
 		g.horizon = max(firstHorizon, 2*g.horizon)
 		a := Agenda{Faults: g.faults, Nodes: v.Servers(), Clients: v.Nodes() - v.Servers(), Until: g.horizon}
-		plan, err := a.Draw(v.Seed())
+		plan, err := a.Draw(g.seed)
 		if err != nil {
 			panic(err)
 		}
@@ -133,12 +145,28 @@ func (g *growingPlan) Next(_ sim.Time, v sim.View, _ *sim.Rand) (sim.Time, sim.A
 	return e.Time, e.Action, true
 }
 
+// planSeed returns the run's seed if r is the stream of the first entry of Config.Faults, so that the run has the faults of a
+// scenario. With any other stream, the faults follow from that stream.
+func planSeed(v sim.View, r sim.Rand) uint64 {
+	if r == sim.FaultRand(v.Seed(), 0) {
+		return v.Seed()
+	}
+	return r.Uint64()
+}
+
 // CloneFault implements sim.FaultCloner.
 func (g *growingPlan) CloneFault() sim.Fault { return new(*g) }
 
-// SeeksRoles implements sim.RoleSeeker.
-func (g *growingPlan) SeeksRoles() bool {
-	return slices.ContainsFunc(g.faults, func(s Spec) bool { return len(s.Roles) > 0 })
+// OnServers returns a copy whose random crashes hit only the given nodes. Package clustertest calls it, since its clients can
+// have any IDs.
+func (g *growingPlan) OnServers(servers []sim.NodeID) sim.Fault {
+	faults := slices.Clone(g.faults)
+	for i, s := range faults {
+		if s.Kind == Crash.String() && s.At == nil && s.Nodes == nil && s.Trace == nil {
+			faults[i].Nodes = servers
+		}
+	}
+	return &growingPlan{faults: faults}
 }
 
 // Scheduled returns the actions that are the same in every run. simtest.Run checks that they act.

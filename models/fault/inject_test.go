@@ -71,6 +71,7 @@ func TestNewRefusesInvalidFaults(t *testing.T) {
 	bare := fault.Renewal{Up: dist.Exponential{Mean: 60}, Down: dist.Exponential{Mean: sim.Second}}
 	for want, faults := range map[string][]sim.Fault{
 		"as in 60 * sim.Second":    {fault.Model{Laws: []fault.Law{bare}, Until: sim.Minute}},
+		"for roles, use an Agenda": fault.Inject(fault.Spec{Kind: "crash", At: new(sim.Time(sim.Second)), Roles: []string{"leader"}}),
 		"as in 5 * sim.Second":     fault.Inject(fault.RandomCrashes(time.Minute, 5)),
 		"Faults[0] (crash): node":  fault.Inject(fault.CrashAt(time.Second, time.Second)),
 		"Faults[0] (pause): for":   fault.Inject(fault.PauseAt(time.Second, -time.Second, 1)),

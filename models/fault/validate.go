@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"lightcone/internal/input/actions"
+	"lightcone/internal/input/withunit"
 	"lightcone/models/dist"
 	"lightcone/sim"
 )
@@ -43,22 +44,14 @@ func (p *problems) dist(field string, d dist.Dist) {
 	}
 }
 
-// time checks a distribution of times. A mean below a microsecond is almost surely a number that lacks its unit.
+// time checks a distribution of times.
 func (p *problems) time(field string, d dist.Dist) {
 	before := len(p.errs)
 	p.dist(field, d)
-	if len(p.errs) > before || isInstant(d) {
-		return
-	}
-	if mean := dist.Mean(d); mean < sim.Microsecond {
+	if len(p.errs) == before && withunit.IsMissing(d) {
+		mean := dist.Mean(d)
 		p.add("%s has a mean of %gns, want at least 1µs; write a time with its unit, as in %g * sim.Second", field, mean, mean)
 	}
-}
-
-// isInstant reports whether a distribution stands for "at once", which Spec.withDefaults writes as 1 ns.
-func isInstant(d dist.Dist) bool {
-	c, ok := d.(dist.Constant)
-	return ok && c.Value <= 1
 }
 
 // nodes checks that a list has only existing nodes, each at most once.

@@ -7,6 +7,7 @@ import (
 
 	"lightcone/internal/host"
 	"lightcone/internal/host/program"
+	"lightcone/internal/input/actions"
 	"lightcone/internal/search/harness"
 	"lightcone/internal/text/prose"
 	"lightcone/sim"
@@ -29,7 +30,8 @@ type tap struct {
 
 // tapFaults returns the faults of the job's run. stored holds the decoded job.Faults.
 func (s *simulation) tapFaults(stored sim.Schedule) []sim.Fault {
-	faults := s.cluster.Faults
+	own := s.cluster.faultsOnServers()
+	faults := own
 	if s.job.Faults != nil {
 		faults = []sim.Fault{stored}
 	}
@@ -45,7 +47,7 @@ func (s *simulation) tapFaults(stored sim.Schedule) []sim.Fault {
 		tapped = append(tapped, t)
 	}
 	if b := s.job.Resample; b != nil {
-		for i, f := range s.cluster.Faults {
+		for i, f := range own {
 			tapped = append(tapped, &tap{fault: cloned(f), s: s, resampled: new(sim.FaultRand(b.Seed, i))})
 		}
 	}
@@ -58,6 +60,20 @@ func (s *simulation) tapFaults(stored sim.Schedule) []sim.Fault {
 	}
 	return tapped
 }
+
+// faultsOnServers returns c.Faults, after telling those of fault.Inject which nodes are servers.
+func (c *Cluster) faultsOnServers() []sim.Fault {
+	faults := slices.Clone(c.Faults)
+	for i, f := range faults {
+		if injected, ok := f.(interface{ OnServers([]sim.NodeID) sim.Fault }); ok {
+			faults[i] = injected.OnServers(c.Servers())
+		}
+	}
+	return faults
+}
+
+// Validate lets sim.New check the wrapped fault.
+func (t *tap) Validate(nodes int) error { return actions.Validate(t.fault, nodes) }
 
 func cloned(f sim.Fault) sim.Fault {
 	if c, ok := f.(sim.FaultCloner); ok {

@@ -46,14 +46,11 @@ func (own *ownFaults) record(a *attempt, cfg *sim.Config, end sim.Time) {
 	}
 }
 
-// fixedPlans returns the actions with fixed times of each fault that has any: a sim.Schedule, or a fault.Model with a Once.
+// fixedPlans returns the actions with fixed times of each fault that has any: such as a sim.Schedule.
 func fixedPlans(faults []sim.Fault) (plans []sim.Schedule) {
 	for _, f := range faults {
-		switch f := f.(type) {
-		case sim.Schedule:
-			plans = append(plans, f)
-		case interface{ Scheduled() sim.Schedule }:
-			plans = append(plans, f.Scheduled())
+		if plan := actions.Scheduled(f); plan != nil {
+			plans = append(plans, plan)
 		}
 	}
 	return plans

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"lightcone/internal/input/actions"
 	"lightcone/internal/search"
 	"lightcone/sim"
 )
@@ -65,11 +66,10 @@ func (d *seeded) keepingProgress(original search.Trial, symptom string) func(sea
 	}
 }
 
-// scheduledIn returns the entries of all the schedules of a configuration.
+// scheduledIn returns the actions of a configuration that have fixed times.
 func scheduledIn(cfg sim.Config) (all sim.Schedule) {
 	for _, f := range cfg.Faults {
-		schedule, _ := f.(sim.Schedule)
-		all = append(all, schedule...)
+		all = append(all, actions.Scheduled(f)...)
 	}
 	return all
 }
