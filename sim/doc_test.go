@@ -43,9 +43,9 @@ func TestPackageCommentGroupsEveryType(t *testing.T) {
 
 // The tour writes a declaration as `Name` or `Type.Method`. A link to its file follows, unless that is the file of the last link.
 func TestTourNamesDeclarationsInTheirFiles(t *testing.T) {
-	tour, err := os.ReadFile("../sim/README.md")
+	tour, err := os.ReadFile("README.md")
 	require.NoError(t, err)
-	mention := regexp.MustCompile("`([\\w.]+)`" + `(?: \(\[(\w+\.go)\]\(\.\./sim/(\w+\.go)\)\))?`)
+	mention := regexp.MustCompile("`([\\w.]+)`" + `(?: \(\[(\w+\.go)\]\((\w+\.go)\)\))?`)
 	mentions := mention.FindAllStringSubmatch(string(tour), -1)
 	require.NotEmpty(t, mentions)
 	var file string

@@ -164,7 +164,7 @@ func TestSearchesThatAreRefused(t *testing.T) {
 	require.NoError(t, os.WriteFile("sizes.yaml", []byte("{protocol: raft, nodes: 3, clients: 3, duration: 5s, vary: {nodes: {from: 3, to: 7}}, goals: [rto<1s]}"), 0o644))
 	for command, want := range map[string]string{
 		"compare sizes.yaml abd": "searches a range of nodes",
-		"sweep sizes.yaml --vary network=lan,wan --set baseline.network=lan":                     "a baseline in a search",
+		"sweep raft --vary nodes=3..7 --goal rto<1s --set vary.network=[lan,wan] --set baseline.network=lan": "a baseline in a search",
 		"sweep raft --vary nodes=3..7":                                                           "add a goal",
 		"sweep raft --vary nodes=3..7 --vary network.loss=0..0.1 --goal rto<1s":                  "a second range",
 		"sweep raft --set vary.nodes={from:~3,to:~7}":                                            "no goals",
