@@ -46,8 +46,8 @@ func Command(env *cli.Env) *cobra.Command {
 		Short: "Check recorded client histories for linearizability or another consistency model",
 		Long: `Check histories of client operations: each request, its response, and their times. A file can be the history.jsonl of a run;
 the EDN, JSON or log of a Jepsen test; porcupine operations as JSON; or a table with named columns (client, operation, key,
-value, result, invoke, return, outcome). - is standard input. If times are missing, equal or decreasing, the order of the
-lines is used.
+value, result, invoke, return, outcome). - is standard input. If requests and responses are on separate lines, the order
+of those lines is used, whatever their times.
 
 Models of objects, which are checked for linearizability or for --checks:
 ` + modelList() + `
