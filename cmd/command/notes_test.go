@@ -39,6 +39,7 @@ func nonsense(text string) string {
 
 // shape returns the same for a text as for one in which any parts are nonsense.
 func shape(text string) string {
+	text = strings.ToLower(text) // a sentence gets no capital if it starts with a node's name, which nonsense changes too
 	swapped := []rune(nonsense(text))
 	for i, r := range []rune(text) {
 		swapped[i] = min(swapped[i], r)

@@ -95,7 +95,8 @@ func TestSweepIsNotReusedForAChangedProgram(t *testing.T) {
 	p := newProject(t, "changed-program")
 	p.run(0, "lightcone sweep db.yaml --seeds 4")
 	p.apply("_broken")
-	require.Contains(t, p.run(2, "lightcone sweep db.yaml --seeds 4"), "code of db")
+	require.Contains(t, p.run(2, "lightcone sweep db.yaml --seeds 4 --out out/db"), "code of db")
+	require.Contains(t, p.run(1, "lightcone sweep db.yaml --seeds 4"), "these results go to out/db-")
 	p.run(1, "lightcone sweep db.yaml --seeds 4 --fresh")
 }
 
