@@ -11,3 +11,4 @@ accepted:
   - '^\./models/network\.Adversary: removed'
   - '^\./experiments/scenario\.Version: value changed from '
   - '^\./protocols/declare\.Duplicates: value changed from '
+  - '^\./experiments/scenario\..*: changed from .*/internal/input/grid\..* to .*/internal/input/sweepspec\.'
