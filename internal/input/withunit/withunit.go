@@ -10,9 +10,9 @@ import (
 // marked is a distribution of times that are meant to be short.
 type marked struct{ dist.Dist }
 
-// Mark returns a distribution with the samples of d, for which [IsMissing] is false.
+// Mark returns a distribution with the samples of d, for which [IsMissing] is false. d is nil if it could not be parsed.
 func Mark(d dist.Dist) dist.Dist {
-	if IsMissing(d) {
+	if d != nil && IsMissing(d) {
 		return marked{d}
 	}
 	return d
