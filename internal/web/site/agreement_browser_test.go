@@ -18,7 +18,7 @@ func (s served) agreement(t *testing.T) {
 	t.Run("a fault has one time in both runs", s.faultTimes)
 	t.Run("a click in the second run", s.clickInSecondRun)
 	t.Run("a forged value", s.forgedValue)
-	t.Run("a write that timed out", s.timedOutWrite)
+	t.Run("a write without a quorum", s.writeWithoutQuorum)
 	t.Run("a refused file changes nothing", s.refusedFile)
 	t.Run("Back returns to the last run", s.backToLastRun)
 	t.Run("a step starts where it says", s.startOfAStep)
@@ -138,9 +138,9 @@ func (s served) forgedValue(t *testing.T) {
 	require.NotContains(t, r.text("headline"), "No check fails")
 }
 
-func (s served) timedOutWrite(t *testing.T) {
+func (s served) writeWithoutQuorum(t *testing.T) {
 	r := s.openStill(t, "#tour=quorum-reads&step=4&set=params.write=3")
-	r.sees("headline", "1 timed out")
+	r.sees("headline", "1 got the answer “uncertain”")
 	require.NotContains(t, r.text("headline"), "had not finished")
 }
 
