@@ -89,7 +89,7 @@ func TestANodeThatExitsAtItsStartIsNotWaitedFor(t *testing.T) {
 func TestMistakesOfNodesAreNamed(t *testing.T) {
 	withNodes(t)
 	for mistake, want := range map[string]string{
-		"forwards":   `(?s)type "share".*(forwards messages that it has already seen|Forward a message only the first time)`,
+		"forwards":   `multiply messages of type "share" without bound`,
 		"no-newline": `wrote \{.*"init_ok".*\} without a newline`,
 		"exception":  `(?s)undecided: g-counter: .*n0 reported a panic or an exception.*KeyError`,
 	} {

@@ -14,8 +14,7 @@ const (
 	slotLength  = sim.Time(Overhead)
 	batchChance = 0.25
 
-	// Output that follows several messages has no single cause, and so starts a new cascade. A message with this many hops
-	// starts no batch, so that a cascade that multiplies is still noticed.
+	// A message with this many hops starts no batch. A batch has no certain cause, and would hide a cascade that multiplies.
 	maxBatchHops = multiplyingHops / 2
 )
 

@@ -3,6 +3,7 @@ package cluster
 import (
 	"fmt"
 	"hash/fnv"
+	"slices"
 
 	"lightcone/sim/check/jepsen"
 )
@@ -14,6 +15,22 @@ const (
 	multiplyingInFlight = 2000 // messages that were sent, and neither read nor lost
 	multiplyingRepeats  = 200  // of one request on one link
 )
+
+// outputCause is the message that caused the output of a step. It is nil after a timer.
+type outputCause struct {
+	*Message
+	isCertain bool // the node read no other message in that step
+}
+
+// causeAmong chooses the cause from the messages that a node has read in one step. It takes the one with the fewest hops,
+// so that a cascade never seems deeper than it is.
+func causeAmong(messages []*Message) outputCause {
+	if len(messages) == 0 {
+		return outputCause{}
+	}
+	nearest := slices.MinFunc(messages, func(a, b *Message) int { return a.hops - b.hops })
+	return outputCause{Message: nearest, isCertain: len(messages) == 1}
+}
 
 // follow adds a node's message to the cascade of its cause, which may be nil. It reports whether the message shows that
 // the cascade multiplies without bound.

@@ -69,7 +69,7 @@ var responseType = regexp.MustCompile(`"type"\s*:\s*"([^"]*_ok|error)"`)
 
 // bounced reports whether a node sent the response m back to another node, in response to its response.
 func (m *Message) bounced(cause *Message) bool {
-	return cause != nil && m.Dest == cause.Src && !m.involvesClient() && responseType.MatchString(cause.Body) && responseType.MatchString(m.Body)
+	return m.Dest == cause.Src && !m.involvesClient() && responseType.MatchString(cause.Body) && responseType.MatchString(m.Body)
 }
 
 func (m *Message) decode() body {

@@ -132,10 +132,6 @@ func (n *node) step(env *sim.Env, messages ...*Message) {
 		in.Lines = append(in.Lines, m.Line(n.read))
 		n.read++
 	}
-	var cause *Message // of the output, if only one message can be
-	if len(messages) == 1 {
-		cause = messages[0]
-	}
 	if n.Program.Runtime() == lockstep.RealTime {
 		n.pace.Wait(time.Duration(n.view.Now()))
 		if len(messages) == 0 && !n.ready[n.id] {
@@ -144,6 +140,7 @@ func (n *node) step(env *sim.Env, messages ...*Message) {
 	}
 	out, err := n.program.Step(in)
 	n.countStep()
+	cause := causeAmong(messages)
 	advanced := false
 	for _, line := range out.Lines {
 		advanced = n.output(env, line, cause) || advanced
@@ -185,9 +182,8 @@ func (c *State) awaitStart() {
 	}
 }
 
-// output handles a line of output, and reports whether it was the awaited response to a setup request. cause is the
-// message that the node had just read, or nil.
-func (n *node) output(env *sim.Env, line []byte, cause *Message) bool {
+// output handles a line of output, and reports whether it was the awaited response to a setup request.
+func (n *node) output(env *sim.Env, line []byte, cause outputCause) bool {
 	n.written++
 	if n.Failure != nil || len(bytes.TrimSpace(line)) == 0 {
 		return false
@@ -199,14 +195,14 @@ func (n *node) output(env *sim.Env, line []byte, cause *Message) bool {
 		n.Failure.Stem = stem
 		return false
 	}
-	if m.bounced(cause) {
+	if cause.isCertain && m.bounced(cause.Message) {
 		if m.bounces = cause.bounces + 1; m.bounces == maxBounces {
 			n.WasSlowed = true
 			n.note("%s and %s keep responding to each other's responses (%s). The network slowed this exchange down, so the number of messages is unknown.",
 				m.Src, m.Dest, quoted([]byte(m.String())))
 		}
 	}
-	if m.follow(cause) {
+	if m.follow(cause.Message) {
 		n.fail(n.id, "Each of them probably causes several more. Forward a message only the first time that you see it.",
 			"and its peers multiply messages of type %s without bound: after %d hops, one request or timer has put %d in flight, such as %s",
 			m.kind(), m.hops, m.cascade.inFlight, quoted(line))
