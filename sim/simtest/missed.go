@@ -46,16 +46,6 @@ func (own *ownFaults) record(a *attempt, cfg *sim.Config, end sim.Time) {
 	}
 }
 
-// fixedPlans returns the actions with fixed times of each fault that has any: such as a sim.Schedule.
-func fixedPlans(faults []sim.Fault) (plans []sim.Schedule) {
-	for _, f := range faults {
-		if plan := actions.Scheduled(f); plan != nil {
-			plans = append(plans, plan)
-		}
-	}
-	return plans
-}
-
 // fixedFaults is what has become of the faults with fixed times in some runs.
 type fixedFaults struct {
 	missed   []actions.Miss  // in each of the runs; the node may differ, as when Options.Vary takes it from the seed
@@ -72,7 +62,8 @@ func kindOf(a sim.Action) string {
 func (own *ownFaults) fixed(usage actions.Usage, end sim.Time) fixedFaults {
 	f := fixedFaults{hasActed: map[string]bool{}}
 	acted := map[string]int{}
-	for _, plan := range fixedPlans(own.given) {
+	for _, source := range own.given {
+		plan := actions.Scheduled(source)
 		f.missed = append(f.missed, own.effects.Missed(plan, end)...)
 		for _, e := range plan {
 			acted[kindOf(e.Action)]++
@@ -146,7 +137,7 @@ func withoutScheduled(all sim.Schedule, faults ...sim.Fault) sim.Schedule {
 		return nil
 	}
 	isFixed := map[sim.Time]bool{}
-	for _, e := range slices.Concat(fixedPlans(faults)...) {
+	for _, e := range actions.Scheduled(faults...) {
 		isFixed[e.Time] = true
 	}
 	return slices.DeleteFunc(slices.Clone(all), func(e sim.At) bool { return isFixed[e.Time] })

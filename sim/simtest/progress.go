@@ -56,7 +56,7 @@ func (d *seeded) keepingProgress(original search.Trial, symptom string) func(sea
 	control.Faults = needed
 	control.MessageFaults = []sim.MessageName{}
 	if a, err := d.execute(control, watch{}); err == nil && a.outcome().Shows(symptom) {
-		scheduled := scheduledIn(d.config(original, watch{}))
+		scheduled := actions.Scheduled(d.config(original, watch{}).Faults...)
 		needed = entriesWhere(original.Faults, func(e sim.At) bool { return isRequest(e) || hasEntry(scheduled, e) })
 	}
 	return func(edited search.Trial) bool {
@@ -64,14 +64,6 @@ func (d *seeded) keepingProgress(original search.Trial, symptom string) func(sea
 		lacksRepair := func(e sim.At) bool { return isRepaired(original.Faults, e) && !isRepaired(edited.Faults, e) }
 		return !slices.ContainsFunc(needed, isMissing) && !slices.ContainsFunc(edited.Faults, lacksRepair)
 	}
-}
-
-// scheduledIn returns the actions of a configuration that have fixed times.
-func scheduledIn(cfg sim.Config) (all sim.Schedule) {
-	for _, f := range cfg.Faults {
-		all = append(all, actions.Scheduled(f)...)
-	}
-	return all
 }
 
 // isRepaired reports whether a schedule undoes one of its faults.

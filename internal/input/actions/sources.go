@@ -10,13 +10,15 @@ func Validate(f sim.Fault, nodes int) error {
 	return nil
 }
 
-// Scheduled returns the actions of a source of faults that have fixed times.
-func Scheduled(f sim.Fault) sim.Schedule {
-	switch f := f.(type) {
-	case sim.Schedule:
-		return f
-	case interface{ Scheduled() sim.Schedule }:
-		return f.Scheduled()
+// Scheduled returns the actions that have fixed times, source by source.
+func Scheduled(sources ...sim.Fault) (all sim.Schedule) {
+	for _, f := range sources {
+		switch f := f.(type) {
+		case sim.Schedule:
+			all = append(all, f...)
+		case interface{ Scheduled() sim.Schedule }:
+			all = append(all, f.Scheduled()...)
+		}
 	}
-	return nil
+	return all
 }
