@@ -54,7 +54,7 @@ func TestPlotMistakes(t *testing.T) {
 		args []string
 		want []string
 	}{
-		{[]string{"a"}, []string{`y: measure is ""`, "pings per round"}},
+		{[]string{"a"}, []string{"y: the name is missing", "pings per round"}},
 		{[]string{"a", "--y", "pings per rond", "--x", "los"}, []string{"nearest is pings per round", "nearest is loss"}},
 		{[]string{"a", "--y", "rounds"}, []string{"x is missing, want one of network.loss, params.retry"}},
 		{[]string{"a", "--y", "rounds", "--x", "loss", "--kind", "hea"}, []string{`kind is "hea"`, "nearest is heat"}},

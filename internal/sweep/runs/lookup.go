@@ -60,6 +60,9 @@ func measureNames(ms []Measure) []names {
 // lookup returns the first column whose full name matches, or else the only column with another name that matches. It
 // tries an exact match before a case-insensitive one.
 func lookup(what, name string, columns []names) (int, error) {
+	if name == "" {
+		return 0, mismatch.Got("the name is missing").Want("%s", wanted(name, columns))
+	}
 	same := []func(a, b string) bool{func(a, b string) bool { return a == b }, strings.EqualFold}
 	for _, equal := range same {
 		var found []int
