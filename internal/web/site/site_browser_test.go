@@ -4,6 +4,7 @@ package site_test
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -294,7 +295,11 @@ func (s served) hunt(t *testing.T) {
 		p.keys("#bug", kb.ArrowDown)
 	}
 	p.keys("#seeds", "50"+kb.Enter)
-	p.await(`$('story').querySelector('img')?.naturalWidth`)
+	// Minimizing takes minutes on a busy machine, so each wait lasts only until the page reports progress.
+	const hasDiagram = `$('story').querySelector('img')?.naturalWidth > 0`
+	for !ask[bool](p, hasDiagram) {
+		p.await(fmt.Sprintf(`%s || $('hunt-progress').textContent !== %q`, hasDiagram, p.text("hunt-progress")))
+	}
 	require.Contains(t, p.text("story"), "violation: linearizable")
 	p.keys("#story button", kb.Enter)
 	require.Equal(t, "violation", p.text("verdict"))
