@@ -29,14 +29,11 @@ func TestREADMEDiagram(t *testing.T) {
 // TestREADMETest checks that the README's functions are those of the protocol in the guide.
 func TestREADMETest(t *testing.T) {
 	_, shown := readme(t, "README.md")
-	_, chapter := readme(t, bankChapter)
+	_, chapter := readme(t, testingTutorial)
 	for function := range strings.SplitSeq(find(t, shown, "go", 0).text, "\n\n") {
 		require.Contains(t, find(t, chapter, "go", 0).text, function)
 	}
 }
-
-// bankChapter has the whole file of the README's protocol.
-const bankChapter = "docs/guide/3-write-a-protocol.md"
 
 // claimAndSteps matches a failure summary up to its last marked step, and captures its indentation. The lines after that
 // step have temporary paths.
@@ -64,7 +61,7 @@ func TestDocumentedSummary(t *testing.T) {
 	dir := t.TempDir()
 	run(t, dir, "go", "mod", "init", "example.org/mine")
 	run(t, dir, "go", "work", "init", ".", absolute(t, repository))
-	_, chapter := readme(t, bankChapter)
+	_, chapter := readme(t, testingTutorial)
 	saveFile(t, dir, find(t, chapter, "go", 0))
 
 	summary := summaryIn(t, runWith(t, 1, dir, "go", "test", "./bank"))
