@@ -91,6 +91,15 @@ func TestSearchOfDriftFitsTwelveLines(t *testing.T) {
 	requireBracket(t, s.Search.Series[0].Windows[0], 1.3e-3/100*1e6)
 }
 
+func TestSearchKeepsItsTableBeforeAnOrdinaryNote(t *testing.T) {
+	table := []string{"heading", "met", "missed"}
+	for urgent, want := range [][]string{{"setup", "answer", "heading", "met", "missed"}, {"setup", "answer", "note"}} {
+		text := searchText{setup: []string{"setup"}, answer: []string{"answer"}, table: table, notes: [][]string{{"note"}}, urgent: urgent}
+		text.fit(5)
+		require.Equal(t, want, text.lines())
+	}
+}
+
 func TestSearchOfACountTriesOnlyWholeNumbers(t *testing.T) {
 	inEmptyDir(t)
 	require.NoError(t, os.WriteFile("loss.yaml", []byte(searchedLoss), 0o644))

@@ -27,7 +27,9 @@ func (c *command) searched(out string, s *sweep.Summary, verbose bool) {
 	}
 	// The search's own notes say why a bracket is wide. The warnings of the runs are mostly about values far from the limit.
 	asNote := func(note string) string { return "note: " + note }
-	for _, note := range slices.Concat(prose.Strings(s.Search.Notes, asNote), notes.Opening(), prose.Strings(notes.Printed, asNote)) {
+	urgent := slices.Concat(prose.Strings(s.Search.Notes, asNote), notes.Opening())
+	text.urgent = len(urgent)
+	for _, note := range slices.Concat(urgent, prose.Strings(notes.Printed, asNote)) {
 		text.notes = append(text.notes, strings.Split(c.Wrapped(note), "\n"))
 	}
 	if verbose {
@@ -77,6 +79,7 @@ func firstDisagreement(s *sweep.Summary) string {
 type searchText struct {
 	setup, answer, table []string
 	notes                [][]string // the most important first
+	urgent               int        // how many of the notes matter more than the table
 }
 
 func (t *searchText) lines() []string {
@@ -91,7 +94,7 @@ func (t *searchText) fit(room int) {
 			t.notes = t.notes[:len(t.notes)-1]
 		}
 	}
-	keepNotes(2)
+	keepNotes(min(t.urgent, 2))
 	if excess() > 0 {
 		t.table = nil
 	}
