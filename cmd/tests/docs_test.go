@@ -285,7 +285,7 @@ func TestREADMEQuestions(t *testing.T) {
 	long.Only(t, "builds the command, and runs whole studies")
 	text, _ := readme(t, teachingTutorial)
 	rows := regexp.MustCompile("(?m)\\? \\| `(lightcone .*)` \\|$").FindAllStringSubmatch(text, -1)
-	require.Len(t, rows, 8)
+	require.Len(t, rows, 9)
 	for _, row := range rows {
 		dir := t.TempDir()
 		runLine(t, dir, buildCommand(t), row[1])

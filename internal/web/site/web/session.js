@@ -116,7 +116,7 @@ function watcher(state, how) {
       edit(state, 0);
     } };
     if (last.now > 10) ways[`Run only the first ${span(Only)}`] = () => change(state, { Set: how.Set, Only });
-    notify(`This run ${seconds > 0 && seconds < Infinity ? 'will take about ' + length : 'takes long'} here; the command is several times as fast. It continues unless you stop it.`, ways);
+    notify(`This run ${seconds > 0 && seconds < Infinity ? 'will take about ' + length : 'is slow'} in the browser; the command line is several times as fast. It continues unless you stop it.`, ways);
   };
   return (progress) => {
     if (!last) { clearTimeout(timer); timer = setTimeout(slow, PATIENCE); began = performance.now(); }
