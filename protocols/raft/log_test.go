@@ -59,3 +59,11 @@ func TestLogAgainstSlice(t *testing.T) {
 		}
 	}
 }
+
+// A failure summary mixes the fields of different times. In a browser, nothing can interrupt a handler that then loops forever.
+func TestAppendEndsWithAnOlderLength(t *testing.T) {
+	l := newLog(0, 0, make([]Entry, 2*segmentSize))
+	l.length = 10
+	l.append(Entry{Term: 7})
+	require.Equal(t, []Entry{{Term: 7}}, l.segments[2])
+}
