@@ -54,6 +54,9 @@ func (s written) largerSizes() []int {
 		return nil
 	}
 	sizes := slices.Sorted(slices.Values(declared.Sizes(p)))
+	if len(p.Sizes) == 0 && len(sizes) == 1 { // that size is only a default, and the store may be a single server
+		return nil
+	}
 	return slices.DeleteFunc(sizes, func(n int) bool { return n <= s.NodeCount() })
 }
 

@@ -58,6 +58,25 @@ func TestWhatIsDrawn(t *testing.T) {
 	require.Equal(t, []string{"", "read-index"}, values(t, "params.reads", crashing+"- {kind: clock-step, node: 0, at: 1s, by: 1s}"))
 }
 
+func TestAStoreGrowsOnlyToSizesThatItClaims(t *testing.T) {
+	for largest, claimed := range map[int][]int{1: nil, 3: {1, 3}} {
+		store := raft.Protocol()
+		store.Sizes = claimed
+		store.Features = nil
+		c, err := scenario.NewCatalog([]declare.Protocol{store}, nil)
+		require.NoError(t, err)
+		s, err := c.Read("s.yaml", []byte("{protocol: raft, nodes: 1, duration: 1s}"))
+		require.NoError(t, err)
+		x, err := New(s)
+		require.NoError(t, err)
+		most := 0
+		for seed := range uint64(30) {
+			most = max(most, x.Draw(seed).Scenario.NodeCount())
+		}
+		require.Equal(t, largest, most)
+	}
+}
+
 // The overrides that a repro stores reproduce the sampled scenario, which has only the fault types that the original
 // lists.
 func TestSettingsAreOverrides(t *testing.T) {
