@@ -19,8 +19,8 @@ import (
 
 // testOnly lists the modules that only lightcone's own tests need. A new module does not require them.
 var testOnly = []string{
-	"github.com/chromedp/cdproto", "github.com/chromedp/chromedp", "github.com/santhosh-tekuri/jsonschema/v6",
-	"github.com/stretchr/testify", "go.yaml.in/yaml/v3", "golang.org/x/exp", "golang.org/x/sync",
+	"github.com/chromedp/cdproto", "github.com/chromedp/chromedp", "github.com/coder/websocket",
+	"github.com/santhosh-tekuri/jsonschema/v6", "github.com/stretchr/testify", "go.yaml.in/yaml/v3", "golang.org/x/exp", "golang.org/x/sync",
 }
 
 // requirements returns the go.mod and go.sum of a new module in dir. They list the modules that the command and its tests are built
