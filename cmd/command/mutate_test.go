@@ -109,7 +109,7 @@ func TestMutateEndsLoopsAndFloods(t *testing.T) {
 	require.Equal(t, "endless loop", caught["skip left--"])
 	require.Equal(t, "endless loop", caught["assume false: n == 0"])
 	require.NotEmpty(t, caught["skip hops--"])
-	require.Contains(t, text, "no run reaches them: wild_test.go:41")
+	require.Contains(t, text, "no run reaches them: wild_test.go:42")
 	_, again := mutated(t, exitPass, "./samples/wild")
 	require.Equal(t, text, again)
 }

@@ -84,7 +84,7 @@ var (
 	// newRepro matches the repro of a failure that a hunt has just found, and not that of a kept case.
 	newRepro = regexp.MustCompile(`run once: .* --sim\.repro=(\S+[/\\]seed-\d+\.json)`)
 	// unshownLines matches the lines of go test itself, and lines of progress.
-	unshownLines = regexp.MustCompile(`(?m)^(=== RUN|--- |FAIL|PASS|ok  |running the whole hunts|TestDeposit: (seed|now|violation) ).*\n`)
+	unshownLines = regexp.MustCompile(`(?m)^(=== RUN|--- |FAIL|PASS|ok  |running the |tried \d+ of |TestDeposit: (seed|now|violation) ).*\n`)
 	// logPrefix matches what go test puts before each line of a test's log.
 	logPrefix = regexp.MustCompile(`(?m)^( {4}\w+\.go:\d+: | {8})`)
 	// failureDir matches the temporary folder of a failure's files.

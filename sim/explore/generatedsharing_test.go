@@ -122,6 +122,8 @@ func callView(v sim.View, method reflect.Method) string {
 		return ""
 	case "AfterInterrupted": // only a check at a crash point may call it
 		return ""
+	case "AssumingLinks":
+		return fmt.Sprint(v.AssumingLinks(func(from, _ sim.NodeID) bool { return from == 0 }).Delivers(1, 0))
 	case "Shared":
 		longest := v.Shared("longest", func() any { return new(int) }).(*int)
 		if j, up := v.Process(0).(*juggler); up {
