@@ -83,8 +83,10 @@ func (r *reader) follow(t *testing.T, page string) {
 var (
 	// newRepro matches the repro of a failure that a hunt has just found, and not that of a kept case.
 	newRepro = regexp.MustCompile(`run once: .* --sim\.repro=(\S+[/\\]seed-\d+\.json)`)
+	// preview matches the summary that a hunt prints in advance if its report takes long, as on a busy machine.
+	preview = regexp.MustCompile(`(?m)^TestDeposit: seed .*\n(?: {4}.*\n)*? {4}replay: .*\n`)
 	// unshownLines matches the lines of go test itself, and lines of progress.
-	unshownLines = regexp.MustCompile(`(?m)^(=== RUN|--- |FAIL|PASS|ok  |running the |tried \d+ of |TestDeposit: (seed|now|violation) ).*\n`)
+	unshownLines = regexp.MustCompile(`(?m)^(=== RUN|--- |FAIL|PASS|ok  |running the | {4}replay: |tried \d+ of |TestDeposit: (seed|now|violation) ).*\n`)
 	// logPrefix matches what go test puts before each line of a test's log.
 	logPrefix = regexp.MustCompile(`(?m)^( {4}\w+\.go:\d+: | {8})`)
 	// failureDir matches the temporary folder of a failure's files.
@@ -97,6 +99,7 @@ func (r *reader) run(t *testing.T, line string) (out string) {
 	if m := newRepro.FindStringSubmatch(out); m != nil {
 		r.repro = m[1]
 	}
+	out = preview.ReplaceAllString(out, "")
 	out = unshownLines.ReplaceAllString(out, "")
 	out = logPrefix.ReplaceAllString(out, "")
 	return failureDir.ReplaceAllString(out, "/tmp/.../")
