@@ -29,7 +29,8 @@ func testLibraries(t *testing.T, wantPass bool, flags ...string) string {
 func TestMainFindsTheBugOfAnUneditedLibrary(t *testing.T) {
 	out := testLibraries(t, false, "-run=TestLibrary", "-tags=mine")
 	require.Contains(t, out, "violated: more votes than peers")
-	require.Equal(t, 1, strings.Count(out, "is duplicated"), out)
+	_, report, _ := strings.Cut(out, "seeds failed)") // a slow hunt also prints the summary in advance
+	require.Equal(t, 1, strings.Count(report, "is duplicated"), out)
 	repro := regexp.MustCompile(`(--sim.repro=\S+) -tags=mine --sim.once\n`).FindStringSubmatch(out)
 	require.NotNil(t, repro, out)
 
