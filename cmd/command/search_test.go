@@ -92,12 +92,15 @@ func TestSearchOfDriftFitsTwelveLines(t *testing.T) {
 }
 
 func TestSearchKeepsItsTableBeforeAnOrdinaryNote(t *testing.T) {
-	table := []string{"heading", "met", "missed"}
-	for urgent, want := range [][]string{{"setup", "answer", "heading", "met", "missed"}, {"setup", "answer", "note"}} {
+	fitted := func(room, urgent int) string {
+		table := []string{"heading", "met", "missed"}
 		text := searchText{setup: []string{"setup"}, answer: []string{"answer"}, table: table, notes: [][]string{{"note"}}, urgent: urgent}
-		text.fit(5)
-		require.Equal(t, want, text.lines())
+		text.fit(room)
+		return strings.Join(text.lines(), " ")
 	}
+	require.Equal(t, "setup answer heading met missed", fitted(5, 0))
+	require.Equal(t, "setup answer note", fitted(5, 1))
+	require.Equal(t, "setup answer note", fitted(4, 0))
 }
 
 func TestSearchOfACountTriesOnlyWholeNumbers(t *testing.T) {

@@ -94,9 +94,11 @@ func (t *searchText) fit(room int) {
 			t.notes = t.notes[:len(t.notes)-1]
 		}
 	}
+	all := t.notes
 	keepNotes(min(t.urgent, 2))
 	if excess() > 0 {
 		t.table = nil
+		t.notes = all // they may fit without the table
 	}
 	keepNotes(1)
 	t.setup = shortened(t.setup, max(len(t.setup)-excess(), 1))
