@@ -41,7 +41,11 @@ func cloned(t *testing.T) string {
 func requireUsable(t *testing.T, program string, env ...string) {
 	t.Helper()
 	work := t.TempDir()
-	require.Contains(t, sh(t, work, program+" run raft-wan --seed 7", env...), "pass")
+	_, blocks := readme(t, "README.md")
+	mainJob, _, _ := strings.Cut(find(t, blocks, "sh", 0).text, "\n")
+	digest := regexp.MustCompile(`digest \w{16}`).FindString(find(t, blocks, "text", 0).text)
+	require.NotEmpty(t, digest)
+	require.Contains(t, sh(t, work, strings.Replace(mainJob, "go run ./cmd/lightcone", program, 1), env...), digest)
 	sh(t, work, program+" page site", env...)
 	require.FileExists(t, filepath.Join(work, "site", "index.html"))
 	requireServes(t, work, program, []string{"serve"}, env...)
