@@ -41,6 +41,7 @@ func cloned(t *testing.T) string {
 func requireUsable(t *testing.T, program string, env ...string) {
 	t.Helper()
 	work := t.TempDir()
+	require.Contains(t, sh(t, work, program+" run raft-wan --seed 7", env...), "pass")
 	_, blocks := readme(t, "README.md")
 	mainJob, _, _ := strings.Cut(find(t, blocks, "sh", 0).text, "\n")
 	digest := regexp.MustCompile(`digest \w{16}`).FindString(find(t, blocks, "text", 0).text)

@@ -4,7 +4,6 @@ package site_test
 
 import (
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -295,11 +294,7 @@ func (s served) hunt(t *testing.T) {
 		p.keys("#bug", kb.ArrowDown)
 	}
 	p.keys("#seeds", "50"+kb.Enter)
-	// Minimizing takes minutes on a busy machine, so each wait lasts only until the page reports progress.
-	const hasDiagram = `$('story').querySelector('img')?.naturalWidth > 0`
-	for !ask[bool](p, hasDiagram) {
-		p.await(fmt.Sprintf(`%s || $('hunt-progress').textContent !== %q`, hasDiagram, p.text("hunt-progress")))
-	}
+	p.await(`$('story').querySelector('img')?.naturalWidth`)
 	require.Contains(t, p.text("story"), "violation: linearizable")
 	p.keys("#story button", kb.Enter)
 	require.Equal(t, "violation", p.text("verdict"))
