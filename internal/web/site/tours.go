@@ -91,7 +91,8 @@ func (t *Tour) check(catalog *scenario.Catalog) (problems document.Problems) {
 		}
 		for k, want := range step.expect {
 			if !strings.Contains(text, want) {
-				problems = append(problems, t.problem(document.Element(path+".expect", k), document.Quoted(want), "a part of what the page says at this step: "+text)...)
+				remedy := "a text that the page shows at this step; copy one from its headline or narration: " + text
+				problems = append(problems, t.problem(document.Element(path+".expect", k), document.Quoted(want), remedy)...)
 			}
 		}
 	}
