@@ -410,6 +410,9 @@ func TestStrictModeDoesNotBlameAHandlerForAPropertysChange(t *testing.T) {
 
 func TestPrintingALocalTimeDoesNotChangeIt(t *testing.T) {
 	const isChild = "LIGHTCONE_TEST_FRESH_ZONE"
+	if testing.Short() {
+		t.Skip("starts a process, which wasm and qemu cannot")
+	}
 	if os.Getenv(isChild) == "" { // a program loads its zone once, and an earlier test may have done so
 		child := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
 		child.Env = append(os.Environ(), isChild+"=1")
