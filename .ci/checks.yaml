@@ -658,7 +658,7 @@ checks:
     changes:
       - simtest.Main, or its patch
     level: soak
-    minutes: 30
+    minutes: 50
     steps:
       - {test: &simulations ./sim/... ./models/... ./protocols/... ./internal/services/model ./internal/hunt/explore, tier: long, env: GOAMD64=v3}
       - {test: *simulations, tier: long, env: GODEBUG=cpu.fma=off}
