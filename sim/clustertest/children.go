@@ -15,6 +15,7 @@ import (
 	"lightcone/internal/host/kernel"
 	"lightcone/internal/host/launch"
 	"lightcone/internal/host/program"
+	"lightcone/internal/search/harness"
 	"lightcone/sim"
 	"lightcone/sim/check"
 )
@@ -105,7 +106,7 @@ func (s *simulation) ownCommand(id sim.NodeID) (*kernel.Command, error) {
 		"TMPDIR=" + s.t.TempDir(), // the child is killed, and so cannot clean up
 		"GORACE=halt_on_error=1 " + os.Getenv("GORACE"),
 	}
-	real := launch.Command{Argv: launch.Argv(self, os.Args[1:]...), Env: slices.Concat(startEnvironment, own), Dir: packageDir}
+	real := launch.Command{Argv: launch.Argv(self, os.Args[1:]...), Env: slices.Concat(startEnvironment, own), Dir: harness.SourceDir}
 	return &kernel.Command{Real: real}, nil
 }
 

@@ -18,8 +18,6 @@ import (
 
 // This file builds the code that a test runs, and keeps the results of one version from counting for another.
 
-var packageDir = harness.PackageDir
-
 // workerBinary and debugBinary return the test binary, built against the patched runtime.
 var (
 	workerBinary = sync.OnceValues(func() (*build.Binary, error) { return buildWorker(build.Request{}) })
@@ -29,7 +27,7 @@ var (
 // buildWorker builds the running test again, with the same settings.
 func buildWorker(r build.Request) (*build.Binary, error) {
 	r.Kind = build.Worker
-	r.Dir = packageDir
+	r.Dir = harness.SourceDir
 	r.Slow = func() {
 		fmt.Fprintln(os.Stderr, "clustertest: building this test with the simulated runtime; the first build takes a minute or two, and later ones are cached")
 	}
@@ -39,7 +37,7 @@ func buildWorker(r build.Request) (*build.Binary, error) {
 	return build.RunningTest(context.Background(), r)
 }
 
-// builtProgram is a program that has been built. Its source is relative to packageDir.
+// builtProgram is a program that has been built. Its source is relative to the test's package.
 type builtProgram struct {
 	Source build.Source
 	Path   string
@@ -62,7 +60,7 @@ func (p *programs) list() []builtProgram {
 func (p *programs) add(ctx context.Context, sources []build.Source) error {
 	for _, source := range sources {
 		located := source
-		located.Dir = packageDir
+		located.Dir = harness.SourceDir
 		located.Assertions = true
 		binary, err := program.Build(ctx, located, func() {
 			fmt.Fprintf(os.Stderr, "clustertest: building %s; later builds are cached\n", source.Package)
@@ -120,7 +118,7 @@ func (l launcher) guardTestCache(worker *build.Inputs) {
 	for _, name := range []string{"GOFLAGS", "GOWORK", "GOENV", "GOTOOLCHAIN"} {
 		os.Getenv(name) // the go command also checks the variables that a test has read
 	}
-	module := harness.ModuleDir(packageDir)
+	module := harness.ModuleDir(harness.SourceDir)
 	outsideModule := func(path string) bool {
 		relative, err := filepath.Rel(module, path)
 		return err != nil || !filepath.IsLocal(relative)

@@ -82,7 +82,7 @@ func (s *suite) hunt(budget time.Duration) error {
 	}
 	defer stop()
 
-	folder, err := build.Folder(fmt.Sprintf("hunt-%016x", sim.Fingerprint(fmt.Sprint(packageDir, s.arguments(), s.call))), nil)
+	folder, err := build.Folder(fmt.Sprintf("hunt-%016x", sim.Fingerprint(fmt.Sprint(harness.SourceDir, s.arguments(), s.call))), nil)
 	if err != nil {
 		return err
 	}

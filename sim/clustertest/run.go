@@ -358,7 +358,7 @@ func (s *suite) debugCommand(j job) error {
 	s.buildPrograms(j.Seed)
 	j.Manual = true
 	return fmt.Errorf("not run because of -sim.debug; to replay seed %d under Delve, run:\n    cd %s && env %s dlv exec %s -- %s",
-		j.Seed, shellWords(packageDir), shellWords(environment(string(s.encode(j)))...), shellWords(s.binary), shellWords(s.arguments()...))
+		j.Seed, shellWords(harness.SourceDir), shellWords(environment(string(s.encode(j)))...), shellWords(s.binary), shellWords(s.arguments()...))
 }
 
 // shellWords quotes words for a POSIX shell.

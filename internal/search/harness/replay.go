@@ -132,3 +132,6 @@ func OutputDir(t testing.TB) string {
 
 // PackageDir is the directory of the package under test, before any test changes the working directory.
 var PackageDir, _ = os.Getwd()
+
+// SourceDir has the source of the running test. It is PackageDir, except that MovePackage does not change it.
+var SourceDir = PackageDir
